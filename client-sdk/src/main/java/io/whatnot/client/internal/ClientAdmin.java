@@ -37,6 +37,9 @@ final class ClientAdmin implements Admin {
     /** The maximum number of attempts to clear a large namespace that clients are still using. */
     private static final int CLEARINGS_MAX = 20;
 
+    /** The pages of waiting requests that one such attempt revokes. */
+    private static final int PAGES_MAX = 100;
+
     private final NamespaceManager whatnot;
     private final Function<String, Namespace> namespaces;
     private final Saving saving;
@@ -92,22 +95,31 @@ final class ClientAdmin implements Admin {
         }
     }
 
-    /** Revokes the held leases, then deletes as many elements as possible. */
+    /** Revokes the held leases, and the waiting requests if they are many. Then deletes as many elements as possible. */
     private void clear(Namespace namespace) throws InterruptedException {
-        for (Blocker held : namespace.locks("/", Scope.PREFIX).held()) {
-            try {
-                revoke(held.id());
-            } catch (WhatnotException e) {
-                if (e.code() != ErrorCode.LEASE_LOST) { // the lease has already ended
-                    throw e;
-                }
-            }
+        Result.Locks locks = namespace.locks("/", Scope.PREFIX);
+        for (int page = 0; page < PAGES_MAX && locks.more() && !locks.waiting().isEmpty(); page++) {
+            revokeAll(locks.waiting().stream().map(Result.Waiting::request).toList());
+            locks = namespace.locks("/", Scope.PREFIX);
         }
+        revokeAll(locks.held());
         try {
             namespace.deleteTree("/");
         } catch (WhatnotException e) {
             if (e.code() != ErrorCode.LOCKED) { // by a new holder, or by a holder beyond the first page
                 throw e;
+            }
+        }
+    }
+
+    private void revokeAll(List<Blocker> leases) throws InterruptedException {
+        for (Blocker lease : leases) {
+            try {
+                revoke(lease.id());
+            } catch (WhatnotException e) {
+                if (e.code() != ErrorCode.LEASE_LOST) { // the lease has already ended
+                    throw e;
+                }
             }
         }
     }

@@ -29,6 +29,7 @@ import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.UnsupportedLevelException;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.time.Scheduler;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Applier {
     private final int levelMax;
+    private final Scheduler scheduler;
     private final NamespaceStateMachine machine;
     private final Counters counters;
     private final RequestStatistics requests;
@@ -58,7 +60,8 @@ final class Applier {
     /** See {@link ReplicatedLog.Listener#hideUntil}; 0 if nothing is hidden. */
     private volatile long hiddenUntilEpoch;
 
-    Applier(Parts parts, RecoveryProgress recovery) {
+    Applier(Parts parts, Scheduler scheduler, RecoveryProgress recovery) {
+        this.scheduler = scheduler;
         this.levelMax = parts.levelMax();
         this.machine = parts.machine();
         this.counters = parts.counters();
@@ -106,6 +109,12 @@ final class Applier {
     }
 
     void applied(long index, ByteString entry, ReplicatedLog.@Nullable Context context) {
+        long start = scheduler.nanoTime();
+        applyAndTell(index, entry, context);
+        requests.applying(scheduler.nanoTime() - start);
+    }
+
+    private void applyAndTell(long index, ByteString entry, ReplicatedLog.@Nullable Context context) {
         // The leader decoded the requests on receipt. Its entry equals the entry that the other nodes decode.
         Entry decoded = context instanceof Proposer.Batch own ? own.entry() : decode(index, entry);
         Applied applied = machine.apply(decoded);

@@ -134,6 +134,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 machine,
                 log,
                 scheduler,
+                reads,
                 storedTtl,
                 accessGate,
                 caches,
@@ -181,7 +182,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 options.clusterName,
                 options.levelMax,
                 options.electionTimeoutMillis);
-        this.applier = new Applier(parts, RecoveryProgress.loggedOn(reads));
+        this.applier = new Applier(parts, scheduler, RecoveryProgress.loggedOn(reads));
         this.view = new NodeView(parts, applier);
     }
 

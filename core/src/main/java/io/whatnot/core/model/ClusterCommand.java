@@ -108,6 +108,41 @@ public sealed interface ClusterCommand extends Command {
     }
 
     /**
+     * Fails and grants the waiting requests that the leader has found in the wait-for graph of a slightly earlier state.
+     * Requests are named by their arrival numbers. Those that no longer wait are ignored.
+     *
+     * @param deadlocks the first request of each fails, unless one of the listed waits has ended
+     * @param overtakers each is granted before the earlier requests, unless a held lock blocks it
+     */
+    record ResolveWaits(List<Cycle> deadlocks, List<Long> overtakers) implements ClusterCommand {
+        /** How many requests a cycle lists, and about how many a command names. */
+        public static final int REQUESTS_MAX = 1_000;
+
+        public ResolveWaits {
+            deadlocks = List.copyOf(deadlocks);
+            overtakers = List.copyOf(overtakers);
+        }
+
+        /**
+         * Requests of which each waits for a lease of the next one's owner, and the last for one of the first.
+         *
+         * @param size how many there are
+         * @param requests all of them, or the first of a long cycle; it begins with the youngest
+         */
+        public record Cycle(int size, List<Long> requests) {
+            public Cycle {
+                requests = List.copyOf(requests);
+                Rules.between("number of listed requests", requests.size(), 1, Math.min(size, REQUESTS_MAX));
+            }
+        }
+
+        @Override
+        public int minLevel() {
+            return FeatureLevel.FIFTEENTH;
+        }
+    }
+
+    /**
      * Enables access control: from now on a client may do only what its user's roles allow. The cluster's first
      * leader appends this command, and so does a leader after a loss of memory. If access control is already enabled, it
      * has no effect, except from feature level 12 on as the first change of an epoch: then it replaces users and roles.

@@ -65,7 +65,11 @@ public final class FeatureLevel {
     /** The parents that a {@linkplain TopicPaths message} creates are temporary, and need no locks. */
     public static final int FOURTEENTH = 14;
 
-    /** A {@linkplain ElementCommand.RegisterUnique unique child} can be ephemeral, or have a ttl. */
+    /**
+     * A {@linkplain ElementCommand.RegisterUnique unique child} can be ephemeral, or have a ttl. The work of an entry is
+     * bounded: deadlines, grants and recalls go on in the next entries, and {@link ClusterCommand.ResolveWaits} ends the
+     * waits that need a long search.
+     */
     public static final int FIFTEENTH = 15;
 
     /** The newest level that this version supports. */

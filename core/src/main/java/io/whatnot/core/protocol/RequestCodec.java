@@ -215,6 +215,15 @@ public final class RequestCodec {
                     .setTerm(rejoined.term()));
         } else if (command instanceof ClusterCommand.SettleTtl settle) {
             message.setClusterSettleTtl(V1.ClusterSettleTtl.newBuilder().setRevision(settle.revision()));
+        } else if (command instanceof ClusterCommand.ResolveWaits resolve) {
+            V1.ClusterResolveWaits.Builder waits =
+                    V1.ClusterResolveWaits.newBuilder().addAllOvertakers(resolve.overtakers());
+            for (ClusterCommand.ResolveWaits.Cycle cycle : resolve.deadlocks()) {
+                waits.addDeadlocks(V1.ClusterResolveWaits.Cycle.newBuilder()
+                        .setSize(cycle.size())
+                        .addAllRequests(cycle.requests()));
+            }
+            message.setClusterResolveWaits(waits);
         } else if (command instanceof ClusterCommand.Identify identify) {
             message.setClusterIdentify(V1.ClusterIdentify.newBuilder().setId(identify.id()));
         } else if (command instanceof ClusterCommand.BeginAccess begin) {
@@ -454,6 +463,15 @@ public final class RequestCodec {
             case CLUSTER_SETTLE_TTL ->
                 new ClusterCommand.SettleTtl(
                         known(message.getClusterSettleTtl()).getRevision());
+            case CLUSTER_RESOLVE_WAITS -> {
+                V1.ClusterResolveWaits waits = known(message.getClusterResolveWaits());
+                yield new ClusterCommand.ResolveWaits(
+                        waits.getDeadlocksList().stream()
+                                .map(cycle -> new ClusterCommand.ResolveWaits.Cycle(
+                                        known(cycle).getSize(), cycle.getRequestsList()))
+                                .toList(),
+                        waits.getOvertakersList());
+            }
             case ADMIN_END_RECOVERY -> {
                 known(message.getAdminEndRecovery());
                 yield new AdminCommand.EndRecovery();

@@ -273,6 +273,9 @@ public final class State {
         if (level >= FeatureLevel.TWELFTH) {
             sessions.leaveOutTexts();
         }
+        if (level >= FeatureLevel.FIFTEENTH) {
+            locks.bound();
+        }
     }
 
     /**
@@ -321,8 +324,11 @@ public final class State {
                         + " (setting stateBytesMax): delete elements, end sessions, or raise the setting");
     }
 
-    /** When the next deadline is, in cluster time; {@code Long.MAX_VALUE} if there is none. */
+    /** When the next deadline is, in cluster time; {@code Long.MAX_VALUE} if there is none. It is not in the future if work is left. */
     public long nextDeadlineMillis() {
+        if (!locks.backlog().isEmpty() || sessions.firstOrphan() != null) {
+            return timeMillis;
+        }
         OrderedMap.Entry<Deadline, Boolean> first = deadlines.first();
         return first == null ? Long.MAX_VALUE : first.key().atMillis();
     }

@@ -15,10 +15,20 @@ import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.tree.Element;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The execution of one command or deadline: the state it changes, its revision and its output. */
 public final class Step {
+    /**
+     * The work after which an entry leaves deadlines, grants and recalls to the next ones, from feature level 15 on. A
+     * unit is one event, or one look at a target, and takes a few microseconds. A deep path counts more.
+     */
+    public static final int ENTRY_WORK_MAX = 4_000;
+
+    /** What a step may do in any case, so that an ordinary hand-over never waits for the backlog. */
+    private static final int STEP_WORK_MIN = 8;
+
     private static final long EVENT_BYTES = 128;
 
     public final State state;
@@ -31,7 +41,7 @@ public final class Step {
 
     private Actor keyActor = Actor.CLUSTER;
     /** Most steps recall nothing, so the list is made when it is needed. */
-    private @Nullable List<LeaseId> recalled;
+    private @Nullable List<Consumer<Step>> recalls;
 
     public Step(State state, Output output) {
         this.state = state;
@@ -50,6 +60,9 @@ public final class Step {
         public final List<KeyRevision> keyRevisions = new ArrayList<>();
         /** The number of elements that sweeps have visited. All sweeps of an entry share one budget. */
         int looks;
+
+        /** The work of the entry so far. Work that was rolled back counts too. */
+        public int work;
 
         /** A position in the output, for rollback. */
         public record Mark(
@@ -150,6 +163,26 @@ public final class Step {
         output.looks += more;
     }
 
+    /** The work of this entry so far; see {@link #ENTRY_WORK_MAX}. */
+    public int work() {
+        return output.work;
+    }
+
+    /** How much work this step may spend on grants or recalls. */
+    public int room() {
+        return Math.max(STEP_WORK_MIN, ENTRY_WORK_MAX - output.work);
+    }
+
+    public void worked(List<Target> targets) {
+        for (Target target : targets) {
+            worked(target.path());
+        }
+    }
+
+    private void worked(AbsolutePath path) {
+        output.work += 1 + path.depth() / 4;
+    }
+
     public void element(
             String namespace,
             AbsolutePath path,
@@ -161,6 +194,7 @@ public final class Step {
         if (change != Change.PRUNED) {
             state.noteActivity(namespace, path, false);
         }
+        worked(path);
         boolean remains = change == Change.ADDED || change == Change.EDITED;
         eventBytes += eventBytes(
                 path,
@@ -192,6 +226,7 @@ public final class Step {
     /** Reports the change of a key to the watches, and returns it. */
     public KeyChange key(String namespace, KeyChange change) {
         index++;
+        output.work++;
         eventBytes += KeyRevision.bytes(change);
         List<KeyRevision> all = output.keyRevisions;
         KeyRevision last = all.isEmpty() ? null : all.get(all.size() - 1);
@@ -213,6 +248,7 @@ public final class Step {
         Change claimed = locked == Change.LOCKED ? Change.CLAIMED : Change.RELEASED;
         Change change = lease.isClaim() ? claimed : locked;
         state.noteActivity(lease.namespace(), lease.targets());
+        worked(lease.targets());
         for (Target target : lease.targets()) {
             output.events.add(new WatchEvent(
                     lease.namespace(),
@@ -250,16 +286,20 @@ public final class Step {
         output.pushes.add(new Applied.Push(id, result));
     }
 
-    public void recalled(LeaseId lease) {
-        if (recalled == null) {
-            recalled = new ArrayList<>();
+    /** Recalls cached leases, in a way that {@link #repeatRecallsOf} can repeat. */
+    public void recall(Consumer<Step> recall) {
+        if (recalls == null) {
+            recalls = new ArrayList<>();
         }
-        recalled.add(lease);
+        recalls.add(recall);
+        recall.accept(this);
     }
 
-    /** The cached leases that this step has recalled. */
-    public List<LeaseId> recalled() {
-        return recalled == null ? List.of() : recalled;
+    /** Repeats the recalls of an attempt that was discarded. They are the one effect of a refusal. */
+    public void repeatRecallsOf(Step attempt) {
+        if (attempt.recalls != null) {
+            attempt.recalls.forEach(recall -> recall.accept(this));
+        }
     }
 
     public void dropped(String namespace) {

@@ -30,6 +30,7 @@ final class CommandNamesTest {
             cluster_epoch Epoch
             cluster_identify Identify
             cluster_rejoined Rejoined
+            cluster_resolve_waits ResolveWaits
             cluster_settle_ttl SettleTtl
             element_delete Delete
             element_put Put

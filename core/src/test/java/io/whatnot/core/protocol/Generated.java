@@ -145,6 +145,12 @@ public final class Generated {
                     : new ClusterCommand.Epoch(first >> 44, number() % ClusterCommand.RECOVERY_MILLIS_MAX, first);
         });
         generate(ClusterCommand.SettleTtl.class, () -> new ClusterCommand.SettleTtl(number()));
+        generate(
+                ClusterCommand.ResolveWaits.class,
+                () -> new ClusterCommand.ResolveWaits(
+                        List.of(new ClusterCommand.ResolveWaits.Cycle(
+                                2 + random.nextInt(3), List.of(number(), number()))),
+                        List.of(number())));
         generate(AdminCommand.EndRecovery.class, AdminCommand.EndRecovery::new);
         generate(ClusterCommand.Identify.class, () -> new ClusterCommand.Identify(random.nextLong() | 1));
         generate(

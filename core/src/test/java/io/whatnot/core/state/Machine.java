@@ -40,6 +40,7 @@ public final class Machine {
     private Applied last = new Applied(0, 0, List.of(), List.of(), List.of(), List.of());
     private long timeMillis;
     private long secrets;
+    private boolean mayLeaveWork;
 
     public Machine() {
         this(FeatureLevel.NEWEST);
@@ -55,6 +56,12 @@ public final class Machine {
     /** The leader of a new cluster has found out what level all nodes support. */
     public Machine found(int level) {
         machine.apply(new Entry(timeMillis, List.of(), level));
+        return this;
+    }
+
+    /** From now on, an entry may leave deadlines and grants to the next ones, or to the leader's search. */
+    public Machine crowded() {
+        mayLeaveWork = true;
         return this;
     }
 
@@ -176,6 +183,9 @@ public final class Machine {
         last = machine.apply(new Entry(entryMillis, Arrays.asList(requests)));
         timeMillis = last.timeMillis();
         observer.accept(last);
+        if (mayLeaveWork) {
+            return last;
+        }
         assertThat(machine.state().nextDeadlineMillis())
                 .as("the next deadline is in the future")
                 .isGreaterThan(timeMillis);

@@ -339,9 +339,10 @@ class TransactionsTest {
         for (int i = 0; i < 5; i++) {
             refused(ErrorCode.NO_SUCH_ELEMENT, ann.transact(ephemeral, delete("/none")));
         }
-        written(ann.putEphemeral("/e1", "1"));
-        written(ann.putEphemeral("/e2", "1"));
-        refused(ErrorCode.RESOURCE_EXHAUSTED, ann.putEphemeral("/e3", "1"));
+        for (int i = 0; i < 40; i++) {
+            written(ann.putEphemeral("/e" + i, "1"));
+        }
+        refused(ErrorCode.RESOURCE_EXHAUSTED, ann.putEphemeral("/e40", "1"));
     }
 
     @Test

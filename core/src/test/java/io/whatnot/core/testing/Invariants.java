@@ -206,7 +206,12 @@ public final class Invariants {
             }
         }
         List<LeaseId> recallable = state.elements().namespaces().stream()
-                .flatMap(namespace -> state.locks().recallable().against(namespace, EVERYTHING, Owner.NOBODY).stream())
+                .flatMap(namespace ->
+                        state
+                                .locks()
+                                .recallable()
+                                .against(namespace, EVERYTHING, Owner.NOBODY, Integer.MAX_VALUE)
+                                .stream())
                 .sorted()
                 .toList();
         Require.that(recallable.equals(cached), cached, "are cached, but", recallable, "can be recalled");

@@ -377,9 +377,10 @@ final class ReferenceElements {
 
     private @Nullable Refused refuseEphemeral(long session, @Nullable ReferenceElement before) {
         boolean isOwnAlready = before != null && before.ephemeralSession() == session;
-        return !isOwnAlready && model.sessions.owned(session) >= model.limits.ownedMax()
-                ? refused(ErrorCode.RESOURCE_EXHAUSTED)
-                : null;
+        boolean isFull = model.level() < 15
+                ? model.sessions.owned(session) >= model.limits.ownedMax()
+                : model.sessions.ephemerals(session) >= 20L * model.limits.ownedMax();
+        return !isOwnAlready && isFull ? refused(ErrorCode.RESOURCE_EXHAUSTED) : null;
     }
 
     @Nullable

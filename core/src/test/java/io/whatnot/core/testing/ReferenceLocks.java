@@ -114,7 +114,7 @@ final class ReferenceLocks {
         if (refused != null) {
             return refused;
         }
-        int had = model.sessions.owned(session.id) + session.ends.size();
+        int had = model.sessions.countedForLeases(session.id) + session.ends.size();
         if (had + acquire.targets().size() > model.limits.ownedMax()) {
             return refused(ErrorCode.RESOURCE_EXHAUSTED);
         }

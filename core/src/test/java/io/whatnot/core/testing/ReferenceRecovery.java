@@ -315,7 +315,7 @@ final class ReferenceRecovery {
         LeaseCommand.Acquire asked = held.lease();
         ReferenceOwner owner =
                 new ReferenceOwner(id.session(), held.owner(), held.owner().isEmpty() ? id.sequence() : 0);
-        int had = model.sessions.owned(session.id) + session.ends.size();
+        int had = model.sessions.countedForLeases(session.id) + session.ends.size();
         Result known = session.known(id.sequence());
         boolean ranOut = known instanceof Refused refused && refused.detail().equals(new Detail.Ended(Cause.EXPIRED));
         if ((known != null && !ranOut)

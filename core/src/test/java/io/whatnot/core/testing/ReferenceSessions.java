@@ -90,6 +90,11 @@ final class ReferenceSessions {
         return targets + awaited + (int) ephemerals(session);
     }
 
+    /** What counts against the limit when a session asks for a lease. */
+    int countedForLeases(long session) {
+        return owned(session) - (model.level() < 15 ? 0 : (int) ephemerals(session));
+    }
+
     /** How many elements end with a session. */
     long ephemerals(long session) {
         return model.elements.all.stream()

@@ -9,6 +9,7 @@ import io.whatnot.core.model.Request;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.queries.WorkEstimate;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * All that a node has and does as the leader of one term. Nothing of it is used again in a later term.
  *
  * <p>Its duties run on the {@link TermLoop}: the activation, ticks, the first feature level, access control, the ttls on
- * the members' disks, and the question for their memory. A request does not wait for that loop: it passes
+ * the members' disks, the question for their memory, and the search for cycles of waits. A request does not wait for that loop: it passes
  * {@link LeaderRequests} and the {@link Proposer} on its caller's thread.
  */
 public final class LeaderTerm {
@@ -30,6 +31,7 @@ public final class LeaderTerm {
     private final FeatureLevelCoordinator levels;
     private final MemoryPoll memory;
     private final TtlSharing ttlSharing;
+    private final WaitResolver waits;
     private final LeaderActivation activation;
     private final LeaderRequests requests;
 
@@ -46,11 +48,13 @@ public final class LeaderTerm {
                 node.scheduler(),
                 node.electionTimeoutMillis(),
                 () -> !node.log().whyFenced().isEmpty());
-        this.proposer = new Proposer(loop.term(), node.log(), clock, node.scheduler());
+        this.proposer = new Proposer(
+                loop.term(), node.log(), clock, node.scheduler(), request -> WorkEstimate.of(node.state(), request));
         this.ticker = new ClusterTicker(loop, clock, proposer, RecoveryProgress.nextTickMillis(node.state()));
         this.levels = new FeatureLevelCoordinator(node, loop, proposer);
         this.memory = new MemoryPoll(node, loop);
         this.ttlSharing = new TtlSharing(node, loop, proposer);
+        this.waits = new WaitResolver(node, loop, proposer);
         this.activation = new LeaderActivation(node, loop, levels, listener::isCurrent, this::serve);
         this.requests = new LeaderRequests(node, proposer, memory, new Administration(node, loop.term(), levels));
     }
@@ -69,6 +73,7 @@ public final class LeaderTerm {
         new AccessBeginner(node, loop, proposer).start();
         memory.start();
         ttlSharing.start();
+        waits.start();
         listener.serves();
     }
 
@@ -85,6 +90,7 @@ public final class LeaderTerm {
 
     void deadlinesAre(State state) {
         ticker.applied(RecoveryProgress.nextTickMillis(state));
+        waits.applied(state);
     }
 
     /** Ends all duties, and answers the requests that wait here. */

@@ -7,6 +7,7 @@ import io.whatnot.core.engine.observe.AuditTrail;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param endpoint where clients reach this node
  * @param levelMax the newest feature level that its software supports
+ * @param reads runs long work on a published state
  * @param audit gives the audit trail; null if there is none
  */
 public record NodeParts(
@@ -24,6 +26,7 @@ public record NodeParts(
         NamespaceStateMachine machine,
         ReplicatedLog log,
         Scheduler scheduler,
+        Executor reads,
         StoredTtl storedTtl,
         AccessGate accessGate,
         CacheHistory caches,

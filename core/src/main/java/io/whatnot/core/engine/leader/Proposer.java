@@ -13,11 +13,13 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.EntryCodec;
+import io.whatnot.core.state.queries.WorkEstimate;
 import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,10 +43,13 @@ public final class Proposer {
     /** An entry in flight for this long waits for a disk or a network. The next request then starts a second entry. */
     static final long SLOW_MILLIS = 5;
 
-    /** The limits of an entry, in requests and (approximately) bytes. A full entry takes milliseconds to apply. */
+    /** The limits of an entry, in requests and (approximately) bytes. Its work has a limit too, so it takes milliseconds to apply. */
     static final int REQUESTS_MAX = 1_024;
 
     static final int BYTES_MAX = 256 << 10;
+
+    /** The close of a session that owns more than this takes its turn among the ordinary requests. */
+    private static final int CLOSE_WORK_MAX = 16;
 
     /** The queue limits, in requests and (approximately) bytes, at which non-priority requests are refused. */
     static final int WAITING_MAX = 50_000;
@@ -59,6 +64,7 @@ public final class Proposer {
     private final ReplicatedLog log;
     private final ClusterClock clock;
     private final Scheduler scheduler;
+    private final ToLongFunction<Request> work;
     private final Linger linger;
     private final FairQueue<Submission> first = new FairQueue<>();
     private final FairQueue<Submission> others = new FairQueue<>();
@@ -74,7 +80,9 @@ public final class Proposer {
     /** The cluster time of the latest entry. Only the thread that proposes uses it. */
     private long proposedMillis;
 
-    Proposer(long term, ReplicatedLog log, ClusterClock clock, Scheduler scheduler) {
+    /** @param work the {@link WorkEstimate} of a request in the present state */
+    Proposer(long term, ReplicatedLog log, ClusterClock clock, Scheduler scheduler, ToLongFunction<Request> work) {
+        this.work = work;
         this.term = term;
         this.log = log;
         this.clock = clock;
@@ -137,8 +145,14 @@ public final class Proposer {
         }
         waiting.incrementAndGet();
         waitingBytes.addAndGet(request.bytes().size());
-        (isPriority ? first : others).add(request.sender(), new Submission(request, sink));
+        (isPriority && !isLongClose(request.request()) ? first : others)
+                .add(request.sender(), new Submission(request, sink));
         drain();
+    }
+
+    /** Many of these must not keep the heartbeats of other sessions waiting. */
+    private boolean isLongClose(Request request) {
+        return request.command() instanceof SessionCommand.Close && work.applyAsLong(request) > CLOSE_WORK_MAX;
     }
 
     private boolean isAdmitted(Command command) {
@@ -212,7 +226,8 @@ public final class Proposer {
         List<Request> requests = new ArrayList<>();
         List<Answer.Sink> sinks = new ArrayList<>();
         int bytes = 0;
-        while (requests.size() < REQUESTS_MAX && bytes < BYTES_MAX) {
+        long units = 0;
+        while (requests.size() < REQUESTS_MAX && bytes < BYTES_MAX && units < WorkEstimate.ENTRY_MAX) {
             Submission next = next();
             if (next == null) {
                 break;
@@ -221,6 +236,7 @@ public final class Proposer {
             requests.add(next.request.request());
             sinks.add(next.sink);
             bytes += next.request.bytes().size();
+            units += work.applyAsLong(next.request.request());
         }
         if (requests.isEmpty() && !tickWanted) {
             return false;

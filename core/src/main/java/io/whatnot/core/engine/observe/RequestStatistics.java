@@ -34,6 +34,7 @@ public final class RequestStatistics {
 
     private final Map<Class<? extends Command>, Map<String, LongAdder>> outcomes = new ConcurrentHashMap<>();
     private final DurationHistogram commits = new DurationHistogram(125, 1, 16);
+    private final DurationHistogram applies = new DurationHistogram(125, 1, 16);
     private final DurationHistogram waits = new DurationHistogram(1_000, 2, 12);
     private final DurationHistogram holds = new DurationHistogram(1_000, 2, 12);
     private final LongAdder recalls = new LongAdder();
@@ -55,6 +56,11 @@ public final class RequestStatistics {
         applied.waitMillis().forEach(millis -> waits.add(millis * 1_000));
         applied.holdMillis().forEach(millis -> holds.add(millis * 1_000));
         commits.add(nanos / 1_000);
+    }
+
+    /** Records how long the log's thread was busy with an entry, on any node. */
+    public void applying(long nanos) {
+        applies.add(nanos / 1_000);
     }
 
     private void count(Command command, Result result) {
@@ -88,6 +94,11 @@ public final class RequestStatistics {
     /** How long entries took, from when this node made them until it had applied them. */
     public DurationHistogram commits() {
         return commits;
+    }
+
+    /** The time for which each entry kept the log's thread from the next one. */
+    public DurationHistogram applies() {
+        return applies;
     }
 
     /** How long requests for leases waited until they were granted; 0 for those that were granted at once. */

@@ -17,7 +17,7 @@ import io.whatnot.core.state.Step;
 import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.access.Access.Account;
 import io.whatnot.core.state.access.Rights;
-import io.whatnot.core.state.lock.Grants;
+import io.whatnot.core.state.lock.Freed;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.map.OrderedMap;
@@ -283,7 +283,7 @@ final class AccessCommands {
                 changed.add(entry.value());
             }
         }
-        List<Grants.Freed> freed = new ArrayList<>();
+        List<Freed> freed = new ArrayList<>();
         for (Session session : changed) {
             Rights rights = state.access.rights(session.actor().user());
             for (WaitingRequest waiting : state.locks.waitingOf(session.id())) {

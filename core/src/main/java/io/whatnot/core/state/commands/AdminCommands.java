@@ -22,6 +22,7 @@ import io.whatnot.core.state.rules.Namespaces;
 import io.whatnot.core.state.rules.RecoveryRules;
 import io.whatnot.core.state.rules.Registrations;
 import io.whatnot.core.state.rules.SessionRules;
+import io.whatnot.core.state.rules.WaitCycles;
 import io.whatnot.core.state.session.Session;
 import java.util.EnumMap;
 import java.util.List;
@@ -44,6 +45,10 @@ final class AdminCommands {
         if (!state.elements.hasNamespace(namespace)) {
             return Namespaces.noSuch(namespace);
         }
+        Refused crowded = Endings.refuseToDropCrowded(state, namespace);
+        if (crowded != null) {
+            return crowded;
+        }
         long held = 0;
         long heldBytes = 0;
         for (Lease lease : Endings.leasesIn(state, namespace)) {
@@ -64,7 +69,7 @@ final class AdminCommands {
         if (state.locks.cutsDeadlocksIn(change.namespace()) != change.on()) {
             step.revision();
             state.locks.cutDeadlocksIn(change.namespace(), change.on());
-            Leases.cutDeadlocks(step);
+            WaitCycles.cutDeadlocks(step);
         }
         return new Result.Done(new Revision(state.revision));
     }
@@ -141,7 +146,7 @@ final class AdminCommands {
         if (raise.level() != state.foundedLevel) {
             step.revision();
             state.setLevel(raise.level());
-            Leases.cutDeadlocks(step);
+            WaitCycles.cutDeadlocks(step);
         }
         return new Result.Done(new Revision(state.revision));
     }

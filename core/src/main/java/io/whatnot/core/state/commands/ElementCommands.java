@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Registers, writes and deletes elements, unless another owner's lock forbids it. */
 final class ElementCommands {
+    /** A session may have this many times more ephemeral elements than locks, which must all end in one revision. */
+    private static final int EPHEMERALS_PER_OWNED = 20;
+
     private ElementCommands() {}
 
     static Result execute(Step step, Request request, ElementCommand command) {
@@ -273,6 +276,15 @@ final class ElementCommands {
 
     private static @Nullable Refused refuseEphemeral(State state, long session, @Nullable Element before) {
         boolean isMore = before == null || before.ephemeralSession() != session;
+        if (state.level() >= FeatureLevel.FIFTEENTH) {
+            int count = state.sessions.require(session).ephemerals().size();
+            return isMore && count >= EPHEMERALS_PER_OWNED * state.settings.ownedMax()
+                    ? new Refused(
+                            ErrorCode.RESOURCE_EXHAUSTED,
+                            "session " + session + " has " + count + " ephemeral elements, which is the limit ("
+                                    + EPHEMERALS_PER_OWNED + " times the setting ownedMax); delete some first")
+                    : null;
+        }
         int owned = state.sessions.require(session).owned();
         if (isMore && owned >= state.settings.ownedMax()) {
             return new Refused(

@@ -14,10 +14,11 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.WaitOutcome;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.Step;
-import io.whatnot.core.state.lock.Grants;
+import io.whatnot.core.state.lock.Freed;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.LockTrace;
 import io.whatnot.core.state.lock.WaitingRequest;
+import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.rules.KeyNamespaces;
 import io.whatnot.core.state.rules.Leases;
 import io.whatnot.core.state.rules.Namespaces;
@@ -33,12 +34,18 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends sessions and drops namespaces, with everything that belongs to them. Both affect several parts of the state. The
  * steps are in the order in which watchers see them.
  */
 final class Endings {
+    /** Further ephemeral elements of a session end in the next entries. No session has more below feature level 15. */
+    private static final int EPHEMERALS_AT_ONCE = 10_000;
+
+    private static final int ENDS_AT_ONCE = 10_000;
+
     private Endings() {}
 
     /** Ends a session that has expired. */
@@ -53,7 +60,7 @@ final class Endings {
     static void endSession(Step step, Session session, Cause cause) {
         State state = step.state;
         step.revision();
-        List<Grants.Freed> freed = new ArrayList<>();
+        List<Freed> freed = new ArrayList<>();
         // Withdraw requests first: while an owner waits, ending each of its leases scans all that it holds.
         for (WaitingRequest waiting : state.locks.waitingOf(session.id())) {
             freed.addAll(Leases.withdraw(step, waiting, WaitOutcome.SESSION_ENDED));
@@ -62,7 +69,12 @@ final class Endings {
             freed.addAll(Leases.endLease(step, lease, cause));
         }
         List<Ephemeral> ephemerals = new ArrayList<>();
-        session.ephemerals().forEach(ephemeral -> ephemerals.add(ephemeral.key()));
+        for (OrderedMap.Entry<Ephemeral, Boolean> ephemeral : session.ephemerals()) {
+            if (ephemerals.size() == EPHEMERALS_AT_ONCE) {
+                break;
+            }
+            ephemerals.add(ephemeral.key());
+        }
         for (Ephemeral ephemeral : ephemerals) {
             Registrations.end(step, ephemeral.namespace(), ephemeral.path(), cause);
         }
@@ -74,6 +86,28 @@ final class Endings {
                 new LeaseId(session.id(), 0),
                 new Refused(ErrorCode.SESSION_EXPIRED, "session " + session.id() + " ended", new Detail.Ended(cause)));
         Leases.grantAfter(step, freed);
+    }
+
+    /** Deletes ephemeral elements of ended sessions in one revision, until it has done so much work. */
+    static void deleteOrphans(Step step, int room) {
+        int until = step.work() + room;
+        for (Ephemeral next = step.state.sessions.firstOrphan();
+                next != null && step.work() < until;
+                next = step.state.sessions.firstOrphan()) {
+            Registrations.end(step, next.namespace(), next.path(), Cause.SESSION_ENDED);
+        }
+    }
+
+    /** Refuses to drop a namespace with more leases or waiting requests than one entry can end. */
+    static @Nullable Refused refuseToDropCrowded(State state, String namespace) {
+        if (!state.locks.isBounded() || !state.locks.trace().hasMoreThan(namespace, ENDS_AT_ONCE)) {
+            return null;
+        }
+        return new Refused(
+                ErrorCode.RESOURCE_EXHAUSTED,
+                "namespace " + namespace + " has more than " + ENDS_AT_ONCE
+                        + " held or requested targets, so it can't be dropped"
+                        + " at once; an administrator can drop it by force, which revokes them in steps");
     }
 
     /** The leases and claims in a namespace, by id. */
@@ -93,7 +127,7 @@ final class Endings {
         step.revision();
         Actor actor = Views.actor(state, request.session());
         Pruning.forgetAll(state, namespace);
-        List<Grants.Freed> freed = new ArrayList<>();
+        List<Freed> freed = new ArrayList<>();
         for (Lease lease : leasesIn(state, namespace)) {
             freed.addAll(Leases.endLease(step, lease, cause));
             Leases.tellLost(step, lease, cause); // the holder did not release it explicitly

@@ -23,6 +23,7 @@ import io.whatnot.core.state.rules.Namespaces;
 import io.whatnot.core.state.rules.PoolRules;
 import io.whatnot.core.state.rules.QueueEvents;
 import io.whatnot.core.state.rules.RecoveryRules;
+import io.whatnot.core.state.rules.WaitCycles;
 import java.util.List;
 
 /** Acquires, renews, adopts and releases leases, and cancels requests for them. */
@@ -119,7 +120,7 @@ final class LeaseCommands {
             return enqueue(step, asked);
         }
         QueueEvents.waitEnded(step, asked, WaitOutcome.DEADLOCK);
-        return Leases.refuseDeadlock(state, asked, deadlock);
+        return WaitCycles.refuseDeadlock(state, asked, deadlock);
     }
 
     private static List<Locks.Wait> deadlock(State state, WaitingRequest request) {
@@ -134,7 +135,7 @@ final class LeaseCommands {
         state.noteActivity(waiting.namespace(), waiting.targets());
         Recalls.recallAgainst(step, waiting.namespace(), waiting.targets(), waiting.owner());
         Result queued = Leases.queued(state, waiting);
-        Leases.grantAll(step, state.locks.grantsAfter(waiting));
+        Leases.grantAfter(step, waiting);
         return queued;
     }
 

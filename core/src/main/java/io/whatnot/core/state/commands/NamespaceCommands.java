@@ -87,6 +87,7 @@ final class NamespaceCommands {
                                             anothers, null, anothers.targets().get(0))))));
         }
         Refused refused = Registrations.refuseManyEvents(state, namespace, AbsolutePath.ROOT);
+        refused = refused != null ? refused : Endings.refuseToDropCrowded(state, namespace);
         if (refused != null) {
             return refused;
         }

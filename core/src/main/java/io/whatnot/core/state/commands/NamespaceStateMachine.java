@@ -27,6 +27,10 @@ import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.Step;
 import io.whatnot.core.state.UnsupportedLevelException;
+import io.whatnot.core.state.lock.Backlog;
+import io.whatnot.core.state.lock.Grants;
+import io.whatnot.core.state.lock.Locks;
+import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.rules.AccessRules;
 import io.whatnot.core.state.rules.KeyLeases;
@@ -36,10 +40,12 @@ import io.whatnot.core.state.rules.Pruning;
 import io.whatnot.core.state.rules.RecoveryRules;
 import io.whatnot.core.state.rules.Registrations;
 import io.whatnot.core.state.rules.SessionRules;
+import io.whatnot.core.state.rules.WaitCycles;
 import io.whatnot.core.state.session.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -119,8 +125,10 @@ public final class NamespaceStateMachine {
     private Applied apply(Entry entry, boolean careful) {
         Application application = new Application(state.edit(), careful);
         application.draft.entries++;
+        application.draft.locks.beginEntry();
         application.draft.timeMillis = Math.max(application.draft.timeMillis, entry.timeMillis());
         application.found(entry.foundingLevel());
+        application.workOnBacklog();
         application.fireDue();
         List<Result> results = new ArrayList<>(entry.requests().size());
         List<Applied.Sender> senders = new ArrayList<>();
@@ -189,32 +197,54 @@ public final class NamespaceStateMachine {
             }
         }
 
-        /** Fires all deadlines that have passed, each in its own revision. */
+        /** Goes on with the work that earlier entries have left. It leaves a part of this entry to the deadlines. */
+        void workOnBacklog() {
+            while (!draft.locks.backlog().isEmpty() && output.work < Step.ENTRY_WORK_MAX / 2) {
+                output.work++;
+                Backlog.Task task = draft.locks.backlog().first();
+                if (!succeeds(task, step -> work(step, task, Math.max(1, Step.ENTRY_WORK_MAX / 2 - output.work)))) {
+                    draft.locks.backlog().removeFirst();
+                }
+            }
+            Session.Ephemeral orphan = draft.sessions.firstOrphan();
+            if (orphan != null && !succeeds(orphan, step -> Endings.deleteOrphans(step, Step.ENTRY_WORK_MAX / 4))) {
+                draft.sessions.forgetFirstOrphans();
+            }
+        }
+
+        /** Fires the deadlines that have passed, each in its own revision, as far as they fit into this entry. */
         void fireDue() {
             for (OrderedMap.Entry<Deadline, Boolean> first = draft.deadlines.first();
                     first != null && first.key().atMillis() <= draft.timeMillis;
                     first = draft.deadlines.first()) {
+                if (output.work >= Step.ENTRY_WORK_MAX && draft.locks.isBounded()) {
+                    return;
+                }
+                output.work++;
                 Deadline deadline = first.key();
-                State before = checkpoint();
-                Step.Output.Mark mark = output.mark();
-                try {
-                    draft.removeDeadline(deadline);
-                    Step step = new Step(draft, output);
-                    if (deadline.takesRevision()) {
-                        step.revision();
-                    }
-                    fire(step, deadline);
-                } catch (RuntimeException | AssertionError bug) {
-                    if (!careful) {
-                        throw bug;
-                    }
-                    revertTo(before, mark);
-                    LOG.error("bug {}-{}: a timer failed and was removed", draft.entries, deadline, bug);
+                if (!succeeds(deadline, step -> fire(step, deadline))) {
                     draft.breakDeadline(deadline);
                     if (deadline.kind() == Deadline.Kind.RECOVERY) {
                         RecoveryRules.giveUp(draft);
                     }
                 }
+            }
+        }
+
+        /** Runs a step that no request has asked for. Returns false if it has thrown, and was rolled back. */
+        private boolean succeeds(Object what, Consumer<Step> action) {
+            State before = checkpoint();
+            Step.Output.Mark mark = output.mark();
+            try {
+                action.accept(new Step(draft, output));
+                return true;
+            } catch (RuntimeException | AssertionError bug) {
+                if (!careful) {
+                    throw bug;
+                }
+                revertTo(before, mark);
+                LOG.error("bug {}-{}: a timer failed and was removed", draft.entries, what, bug);
+                return false;
             }
         }
 
@@ -269,7 +299,30 @@ public final class NamespaceStateMachine {
         }
     }
 
+    private static void work(Step step, Backlog.Task task, int room) {
+        Locks locks = step.state.locks;
+        if (task.kind() == Backlog.Kind.RECALL) {
+            if (Recalls.recallWhatFits(step, task.namespace(), List.of(task.target()), Owner.NOBODY, room)) {
+                locks.backlog().removeFirst();
+            }
+            return;
+        }
+        long checked = step.state.isRecovering() // its end checks all requests
+                ? 0
+                : Leases.grantWhatFits(
+                        step, Grants.of(locks, task, locks.backlog().progress()), room);
+        if (checked == 0) {
+            locks.backlog().removeFirst();
+        } else {
+            locks.backlog().advance(checked);
+        }
+    }
+
     private static void fire(Step step, Deadline deadline) {
+        step.state.removeDeadline(deadline);
+        if (deadline.takesRevision()) {
+            step.revision();
+        }
         LeaseId id = new LeaseId(deadline.session(), deadline.sequence());
         switch (deadline.kind()) {
             case SESSION -> Endings.expireSession(step, deadline.session());
@@ -389,6 +442,9 @@ public final class NamespaceStateMachine {
         }
         if (command instanceof ClusterCommand.BeginAccess begin) {
             return AccessCommands.begin(step, begin);
+        }
+        if (command instanceof ClusterCommand.ResolveWaits found) {
+            return WaitCycles.resolve(step, found);
         }
         if (command instanceof ClusterCommand cluster) {
             return RecoveryCommands.execute(step, cluster);

@@ -13,7 +13,7 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.Step;
-import io.whatnot.core.state.lock.Grants;
+import io.whatnot.core.state.lock.Freed;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Pools;
 import io.whatnot.core.state.lock.WaitingRequest;
@@ -21,6 +21,7 @@ import io.whatnot.core.state.rules.Leases;
 import io.whatnot.core.state.rules.Namespaces;
 import io.whatnot.core.state.rules.PoolRules;
 import io.whatnot.core.state.rules.RecoveryRules;
+import io.whatnot.core.state.rules.WaitCycles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -98,7 +99,7 @@ final class PoolCommands {
         }
         Namespaces.createIfMissing(step, place.namespace());
         step.revision();
-        List<Grants.Freed> freed = create.purge() ? endClaims(step, place) : new ArrayList<>();
+        List<Freed> freed = create.purge() ? endClaims(step, place) : new ArrayList<>();
         state.locks.pools().set(place, create.size(), create.prefix());
         return changed(step, place, create.size(), freed);
     }
@@ -129,7 +130,7 @@ final class PoolCommands {
      * Applies a new size to waiting claims: fails those that are too large, and grants others in order of arrival. Only
      * a pool of size 1 has wait-for edges, so a resize can also unblock other requests or cause a deadlock.
      */
-    private static Result changed(Step step, Pools.Place place, long size, List<Grants.Freed> freed) {
+    private static Result changed(Step step, Pools.Place place, long size, List<Freed> freed) {
         State state = step.state;
         state.noteActivity(place.namespace(), place.path(), false);
         for (WaitingRequest waiting : waiting(state, place)) {
@@ -138,11 +139,10 @@ final class PoolCommands {
                 freed.addAll(Leases.fail(step, waiting, PoolRules.tooLarge(claim, size)));
             }
         }
-        freed.add(new Grants.Freed(
-                place.namespace(), Target.claim(place.path(), 1).servedBy(place.path()), true));
+        freed.add(new Freed(place.namespace(), Target.claim(place.path(), 1).servedBy(place.path()), true));
         Leases.grantAfter(step, freed);
         if (size == 1) {
-            Leases.cutDeadlocks(step);
+            WaitCycles.cutDeadlocks(step);
         }
         return new Result.Done(new Revision(step.revision()));
     }
@@ -154,7 +154,7 @@ final class PoolCommands {
             return refused;
         }
         step.revision();
-        List<Grants.Freed> freed = endClaims(step, place);
+        List<Freed> freed = endClaims(step, place);
         Refused gone = new Refused(
                 ErrorCode.NO_SUCH_POOL,
                 "the pool at " + place.path() + " in namespace " + place.namespace() + " was removed");
@@ -167,8 +167,8 @@ final class PoolCommands {
         return new Result.Done(new Revision(step.revision()));
     }
 
-    private static List<Grants.Freed> endClaims(Step step, Pools.Place place) {
-        List<Grants.Freed> freed = new ArrayList<>();
+    private static List<Freed> endClaims(Step step, Pools.Place place) {
+        List<Freed> freed = new ArrayList<>();
         for (Lease claim : claims(step.state, place)) {
             freed.addAll(Leases.endLease(step, claim, Cause.ADMIN));
             Leases.tellLost(step, claim, Cause.ADMIN);

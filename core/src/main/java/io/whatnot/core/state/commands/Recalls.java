@@ -11,12 +11,15 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.Step;
-import io.whatnot.core.state.lock.Grants;
+import io.whatnot.core.state.lock.Backlog;
+import io.whatnot.core.state.lock.Freed;
 import io.whatnot.core.state.lock.Lease;
+import io.whatnot.core.state.lock.Locks;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.rules.Leases;
 import io.whatnot.core.state.rules.RecoveryRules;
+import io.whatnot.core.state.rules.WaitCycles;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,18 +34,38 @@ import org.jspecify.annotations.Nullable;
 final class Recalls {
     private Recalls() {}
 
-    /** Recalls all cached leases that keep an owner from these targets. */
+    /** Recalls all cached leases that keep an owner from these targets, or leaves some to the backlog. */
     static void recallAgainst(Step step, String namespace, List<Target> targets, Owner owner) {
-        for (LeaseId id : step.state.locks.recallable().against(namespace, targets, owner)) {
+        if (step.state.locks.recallable().count() == 0) {
+            return;
+        }
+        step.recall(now -> {
+            Locks locks = now.state.locks;
+            if (!recallWhatFits(now, namespace, targets, owner, locks.isBounded() ? now.room() : Integer.MAX_VALUE)) {
+                targets.forEach(
+                        target -> locks.backlog().add(new Backlog.Task(Backlog.Kind.RECALL, namespace, target)));
+            }
+        });
+    }
+
+    /** Recalls until it has done so much work, and returns false if leases may be left. */
+    static boolean recallWhatFits(Step step, String namespace, List<Target> targets, Owner owner, int room) {
+        int before = step.work();
+        List<LeaseId> leases = step.state.locks.recallable().against(namespace, targets, owner, room);
+        for (LeaseId id : leases) {
+            if (step.work() - before >= room) {
+                return false;
+            }
             recall(step, id);
         }
+        return leases.size() < room;
     }
 
     /** Marks a cached lease as recalled, and tells its holder. */
-    static void recall(Step step, LeaseId id) {
+    private static void recall(Step step, LeaseId id) {
         State state = step.state;
         Lease recalled = state.locks.recall(Objects.requireNonNull(state.locks.lease(id)));
-        step.recalled(id);
+        step.worked(recalled.targets());
         if (RecoveryRules.isUsable(state, id)) { // the push would also confirm the grant
             step.push(id, Leases.granted(recalled));
         }
@@ -128,8 +151,8 @@ final class Recalls {
         Leases.grantAfter(
                 step,
                 targets.stream()
-                        .map(target -> new Grants.Freed(namespace, target, true))
+                        .map(target -> new Freed(namespace, target, true))
                         .toList());
-        Leases.cutDeadlocks(step);
+        WaitCycles.cutDeadlocks(step);
     }
 }

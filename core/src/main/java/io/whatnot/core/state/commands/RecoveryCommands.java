@@ -30,6 +30,7 @@ import io.whatnot.core.state.rules.Namespaces;
 import io.whatnot.core.state.rules.RecoveryRules;
 import io.whatnot.core.state.rules.SessionRules;
 import io.whatnot.core.state.rules.TtlBounds;
+import io.whatnot.core.state.rules.WaitCycles;
 import io.whatnot.core.state.session.Session;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +138,7 @@ final class RecoveryCommands {
     /** Ends recovery once all lost leases have expired, and grants waiting requests in order of arrival. */
     static void end(Step step) {
         RecoveryRules.giveUp(step.state);
-        Leases.grantAll(step, step.state.locks.grantsToAll());
+        Leases.grantAll(step);
     }
 
     static Result reclaim(Step step, SessionCommand.Reclaim reclaim) {
@@ -258,7 +259,11 @@ final class RecoveryCommands {
         if (asked.isClaim()) {
             state.locks.pools().expect(poolOf(asked));
         }
-        return Leases.regrant(step, id, asked, owner, held.token().value());
+        Lease lease = Leases.regrant(step, id, asked, owner, held.token().value());
+        if (state.locks.isWaiting(owner)) {
+            WaitCycles.cutDeadlocks(step);
+        }
+        return lease;
     }
 
     /**

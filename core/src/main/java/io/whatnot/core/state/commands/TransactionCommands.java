@@ -57,7 +57,7 @@ final class TransactionCommands {
         refused = carryOut(attempt, request, transaction.namespace(), operations, results);
         if (refused != null) {
             step.revertTo(mark);
-            attempt.recalled().forEach(lease -> Recalls.recall(step, lease)); // the one effect of a refusal
+            step.repeatRecallsOf(attempt);
             return refused;
         }
         step.keep(attempt);

@@ -19,6 +19,7 @@ import io.whatnot.core.state.Rates;
 import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.UnsupportedLevelException;
+import io.whatnot.core.state.lock.Backlog;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
@@ -144,6 +145,7 @@ public final class ImageReader {
             case SESSION -> session(record.getSession());
             case LEASE -> lease(record.getLease());
             case WAITING -> waiting(record.getWaiting());
+            case TASK -> task(record.getTask());
             case POOL -> pool(record.getPool());
             case PRUNE_POLICY -> policy(record.getPrunePolicy());
             case BROKEN -> broken(record.getBroken());
@@ -327,6 +329,17 @@ public final class ImageReader {
         state.locks.restore(waiting);
         state.sessions.own(waiting.id(), waiting.targets().size());
         state.addDeadline(Leases.deadlineOf(waiting));
+    }
+
+    private void task(V1Log.Task message) {
+        Backlog backlog = state.locks.backlog();
+        backlog.add(new Backlog.Task(
+                Backlog.Kind.valueOf(message.getKind()),
+                message.getNamespace(),
+                CommonCodec.decode(message.getTarget())));
+        if (message.getProgress() != 0) {
+            backlog.advance(message.getProgress());
+        }
     }
 
     private static List<Target> targets(List<V1.Target> messages) {

@@ -15,6 +15,7 @@ import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.keys.KeySpace;
+import io.whatnot.core.state.lock.Backlog;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
@@ -102,6 +103,16 @@ public final class ImageWriter {
         }
         for (OrderedMap.Entry<Long, WaitingRequest> waiting : state.locks.waiting()) {
             write(V1Log.Record.newBuilder().setWaiting(waiting(waiting.value())));
+        }
+        long progress = state.locks.backlog().progress();
+        for (Backlog.Task task : state.locks.backlog().tasks()) {
+            write(V1Log.Record.newBuilder()
+                    .setTask(V1Log.Task.newBuilder()
+                            .setKind(task.kind().name())
+                            .setNamespace(task.namespace())
+                            .setTarget(CommonCodec.encode(task.target()))
+                            .setProgress(progress)));
+            progress = 0;
         }
         for (OrderedMap.Entry<Deadline, Boolean> broken : state.broken) {
             write(V1Log.Record.newBuilder().setBroken(deadline(broken.key())));

@@ -2,7 +2,6 @@ package io.whatnot.core.state.lock;
 
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Target;
-import io.whatnot.core.state.lock.LockNode.Place;
 import io.whatnot.core.state.lock.LockTrace.Obstacle;
 import io.whatnot.core.state.map.OrderedMap;
 import java.util.LinkedHashMap;
@@ -20,20 +19,22 @@ public final class Contention {
 
     /** The oldest request that conflicts with a lease, or waits for its pool; null if there is none. O(depth). */
     public @Nullable WaitingRequest oldestWaitingFor(Lease lease) {
-        Heads heads = new Heads();
+        long oldest = Queues.NONE;
         for (Target target : lease.targets()) {
             if (target.isClaim()) {
-                heads.note(locks.pools().of(lease.namespace(), target).queue());
+                OrderedMap.Entry<Long, LeaseId> head =
+                        locks.pools().of(lease.namespace(), target).queue().first();
+                oldest = head == null ? oldest : head.key();
             } else {
-                Conflicts.lines(locks.tree(lease.namespace()), target, heads);
+                oldest = Math.min(oldest, locks.queues().nextAgainst(lease.namespace(), target, 0));
             }
         }
-        return locks.waitingAt(heads.oldest);
+        return locks.waitingAt(oldest);
     }
 
     /** Whether a waiting request conflicts with one of these locks. O(depth). */
     public boolean isAwaited(String namespace, List<Target> targets) {
-        return targets.stream().anyMatch(target -> Conflicts.isAwaitedAfter(locks.tree(namespace), target, 0));
+        return targets.stream().anyMatch(target -> locks.queues().nextAgainst(namespace, target, 0) != Queues.NONE);
     }
 
     /** Up to {@code max} leases of other owners that conflict with a request, or other claims in its pool. */
@@ -49,8 +50,8 @@ public final class Contention {
         }
         Map<LeaseId, Obstacle> found = new LinkedHashMap<>();
         for (Target target : request.targets()) {
-            Conflicts.held(locks.tree(request.namespace()), target, (id, owner) -> {
-                if (found.size() < max && !owner.equals(request.owner())) {
+            locks.holders().visitOthers(request.namespace(), target, request.owner(), (id, owner) -> {
+                if (found.size() < max) {
                     Lease lease = locks.byId(id);
                     Target held = lease.targets().stream()
                             .filter(target::conflictsWith)
@@ -62,28 +63,5 @@ public final class Contention {
             });
         }
         return List.copyOf(found.values());
-    }
-
-    /** Finds the earliest arrival at the heads of some queues. */
-    private static final class Heads implements Conflicts.LineVisitor {
-        long oldest = WaitingRequest.NOT_ARRIVED;
-
-        void note(OrderedMap<Long, ?> line) {
-            OrderedMap.Entry<Long, ?> head = line.first();
-            oldest = head == null ? oldest : Math.min(oldest, head.key());
-        }
-
-        @Override
-        public boolean visit(OrderedMap<Long, Target> line) {
-            note(line);
-            return true;
-        }
-
-        @Override
-        public boolean visitBelow(OrderedMap<Place, Target> line) {
-            OrderedMap.Entry<Place, Target> head = line.first();
-            oldest = head == null ? oldest : Math.min(oldest, head.key().arrival());
-            return true;
-        }
     }
 }

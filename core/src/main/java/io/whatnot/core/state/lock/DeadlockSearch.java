@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * visit an owner twice: by a route without such a request, and by a route with one. A route of the second kind back to
  * the start is a single cycle, provided that no breakable deadlock existed before the request arrived.
  *
- * <p>The search finds the shortest cycle. It gives up after {@link WaitSearch#STEPS_MAX} edges; the deadlock then lasts
- * until a request times out.
+ * <p>The search finds the shortest cycle. It gives up when its {@link SearchBudget} is exceeded.
  */
 final class DeadlockSearch {
     /**
@@ -44,18 +43,18 @@ final class DeadlockSearch {
     private final Set<Owner> seenCut = new TreeSet<>();
 
     private @Nullable Node last;
-    private int steps;
+    private final SearchBudget budget;
 
-    private DeadlockSearch(Locks locks, WaitingRequest asked, long latest, int steps) {
+    private DeadlockSearch(Locks locks, WaitingRequest asked, long latest, SearchBudget budget) {
         this.locks = locks;
         this.asked = asked;
         this.latest = latest;
-        this.steps = steps;
+        this.budget = budget;
     }
 
     /** Creates a search for a cycle of a waiting request and earlier requests. */
-    static DeadlockSearch amongEarlier(Locks locks, long arrival, int steps) {
-        return new DeadlockSearch(locks, Objects.requireNonNull(locks.waitingAt(arrival)), arrival, steps);
+    static DeadlockSearch amongEarlier(Locks locks, long arrival, SearchBudget budget) {
+        return new DeadlockSearch(locks, Objects.requireNonNull(locks.waitingAt(arrival)), arrival, budget);
     }
 
     /**
@@ -64,7 +63,7 @@ final class DeadlockSearch {
      */
     static List<Locks.Wait> cycle(Locks locks, WaitingRequest asked) {
         return (asked.isClaim() ? locks.holdsSomething(asked.owner()) : locks.isPerhapsWaitedFor(asked.owner()))
-                ? new DeadlockSearch(locks, asked, WaitingRequest.NOT_ARRIVED, 0).search()
+                ? new DeadlockSearch(locks, asked, WaitingRequest.NOT_ARRIVED, new SearchBudget(locks)).search()
                 : List.of();
     }
 
@@ -72,27 +71,21 @@ final class DeadlockSearch {
     static List<Locks.Wait> youngest(Locks locks) {
         List<Long> arrivals = new ArrayList<>();
         locks.holdAndWait().forEach(entry -> arrivals.add(entry.key()));
-        int steps = 0;
-        for (int i = arrivals.size() - 1; i >= 0 && steps <= WaitSearch.STEPS_MAX; i--) {
+        SearchBudget budget = new SearchBudget(locks);
+        for (int i = arrivals.size() - 1; i >= 0 && !budget.isExceeded(); i--) {
             WaitingRequest request = Objects.requireNonNull(locks.waitingAt(arrivals.get(i)));
-            DeadlockSearch search = new DeadlockSearch(locks, request, WaitingRequest.NOT_ARRIVED, steps + 1);
-            List<Locks.Wait> cycle = search.search();
+            budget.take(1);
+            List<Locks.Wait> cycle = new DeadlockSearch(locks, request, WaitingRequest.NOT_ARRIVED, budget).search();
             if (!cycle.isEmpty()) {
                 return cycle;
             }
-            steps = search.steps;
         }
         return List.of();
     }
 
-    /** How many edges were looked at. */
-    int steps() {
-        return steps;
-    }
-
     List<Locks.Wait> search() {
         todo.add(new Node(asked, null, null, locks.cutsDeadlocksIn(asked.namespace())));
-        while (last == null && !todo.isEmpty() && steps <= WaitSearch.STEPS_MAX) {
+        while (last == null && !todo.isEmpty() && !budget.isExceeded()) {
             look(todo.remove());
         }
         List<Locks.Wait> cycle = new ArrayList<>();
@@ -107,12 +100,12 @@ final class DeadlockSearch {
         WaitingRequest request = node.request;
         for (Target target : request.targets()) {
             // An owner that waits for a pool of size 1 while it holds a claim on it deadlocks with itself.
-            locks.waitedFor(request.namespace(), target, (id, owner) -> {
+            locks.waitedFor(request.namespace(), target, budget, (id, owner) -> {
                 boolean isOwn = owner.equals(request.owner()) && !target.isClaim();
                 if (!isOwn && (node.isCut ? seenCut : seen).add(owner)) {
                     found(node, target, id, owner);
                 }
-                return last == null && ++steps <= WaitSearch.STEPS_MAX;
+                return last == null && budget.take(1);
             });
             if (last != null) {
                 return;

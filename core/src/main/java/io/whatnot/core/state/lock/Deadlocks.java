@@ -8,26 +8,26 @@ import java.util.List;
  * earlier requests. So the youngest request of a deadlock fails, unless an earlier failure has already broken that
  * deadlock. The caller must remove the request from the queue before it asks for the next deadlock.
  *
- * <p>All searches together visit at most {@link WaitSearch#STEPS_MAX} edges. A deadlock that is not found lasts until a
- * request times out.
+ * <p>All searches together have one {@link SearchBudget}.
  */
 public final class Deadlocks {
     private final Locks locks;
     private long last;
-    private int steps;
+    private final SearchBudget budget;
 
     Deadlocks(Locks locks) {
         this.locks = locks;
+        this.budget = new SearchBudget(locks);
     }
 
     /** The next deadlock as in {@link Locks#deadlock}, starting with the request to fail. Empty if there is none. */
     public List<Locks.Wait> next() {
         OrderedMap.Entry<Long, Boolean> next = locks.holdAndWait().higher(last);
-        while (next != null && steps <= WaitSearch.STEPS_MAX) {
+        while (next != null && !budget.isExceeded()) {
             last = next.key();
-            DeadlockSearch search = DeadlockSearch.amongEarlier(locks, last, steps + 1);
-            List<Locks.Wait> cycle = search.search();
-            steps = search.steps();
+            budget.take(1);
+            List<Locks.Wait> cycle =
+                    DeadlockSearch.amongEarlier(locks, last, budget).search();
             if (!cycle.isEmpty()) {
                 return cycle;
             }

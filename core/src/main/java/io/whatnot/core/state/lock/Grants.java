@@ -1,237 +1,176 @@
 package io.whatnot.core.state.lock;
 
-import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.LeaseId;
-import io.whatnot.core.model.Mode;
-import io.whatnot.core.model.Scope;
-import io.whatnot.core.model.Target;
-import io.whatnot.core.state.lock.LockNode.Place;
 import io.whatnot.core.state.map.OrderedMap;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates, in order of arrival, over the waiting requests that can be granted after a change. The caller must grant
- * each request before it asks for the next.
+ * One pass, in order of arrival, over the waiting requests that a change may have made grantable. The caller must grant
+ * each grantable request before it asks for the next. A grant never makes another request grantable.
  *
- * <p>A grant never makes another request grantable. The end of a lease can do so for the requests it blocked. So one
- * pass over the queues that the freed targets blocked is enough, merged by arrival. The pass leaves a queue as soon as
- * a held lock blocks all owners except its holder. Only owners that hold a lease can overtake an EXCLUSIVE request that
- * still waits. So a release is cheap, however long the queue is.
+ * <p><b>Requests in turn.</b> The pass merges the queues that conflict with the freed targets. It leaves a queue at the
+ * first lock or request that conflicts with all the rest of it. So it looks at a request only when one of the O(depth)
+ * groups of locks and requests before it has emptied. Later requests don't fill these groups again, so a request is
+ * checked O(depth) times in its whole wait, however long the queues are.
  *
- * <p>For a pool, only the head of the queue is checked. If that claim is granted, the next is checked.
- *
- * <p>There is one more case. When a waiting owner loses a lease, or a request is withdrawn, indirect waits through it
- * end. Suppose request A could overtake B only because B waited for A's owner in this way. Now A waits behind B, and
- * through B perhaps for the owner of a request C behind A. Then C may overtake A, in any queue. So this case also
- * checks the requests that only queue order blocks and whose owners hold a lease.
+ * <p><b>Requests that overtake.</b> Only an owner that holds something can overtake, so the pass also looks at the
+ * requests of such owners further back in these queues. The wait-for graph can change in other queues too. Suppose A
+ * overtook B only because B waited for A's owner, and that wait ends. Now A waits behind B, and through B perhaps for the
+ * owner of a request C behind A. Then C may overtake A. In such a case, the pass looks at all owners that hold and wait.
+ * All this shares one {@link SearchBudget}, and {@link CycleSearch} finds what the pass has no steps left for.
  */
 public final class Grants {
-    /**
-     * A target that is no longer held, or no longer waited for.
-     *
-     * @param namespace the target's namespace
-     * @param target the target; a claim stands for all free slots of its pool
-     * @param elsewhere whether requests may have waited indirectly through its owner, which affects other queues
-     */
-    public record Freed(String namespace, Target target, boolean elsewhere) {}
+    /** The steps that an overtaker costs if it has to wait on. */
+    private static final int CHECK_STEPS = 20;
 
-    private record Line(String namespace, AbsolutePath path, boolean below, Scope scope, Mode mode) {}
-
-    private record Spot(String namespace, AbsolutePath path) implements Comparable<Spot> {
-        @Override
-        public int compareTo(Spot other) {
-            int order = namespace.compareTo(other.namespace);
-            return order != 0 ? order : path.compareTo(other.path);
-        }
+    /** Yields the arrivals to check in ascending order, and then {@link Queues#NONE}. */
+    private interface Source {
+        long next(long after);
     }
 
-    /** A request to check, with the lock queue or pool in which it was found, if any. */
-    private record Candidate(long arrival, @Nullable Line line, Pools.@Nullable Place pool) {
-        Candidate(long arrival, @Nullable Line line) {
-            this(arrival, line, null);
-        }
-    }
-
-    private static final Mode[] MODES = Mode.values();
+    /** @param rest what resumes the source in a later entry; null for a source of overtakers */
+    private record Candidate(long arrival, Source source, Backlog.@Nullable Task rest) {}
 
     private final Locks locks;
+    private final SearchBudget budget;
     private final PriorityQueue<Candidate> candidates =
-            new PriorityQueue<>(2, (a, b) -> Long.compare(a.arrival, b.arrival));
-    private final TreeSet<Long> judged = new TreeSet<>();
-    /** Paths where an earlier EXCLUSIVE request still waits. Owners without a lease must wait there too. */
-    private final TreeSet<Spot> occupied = new TreeSet<>();
+            new PriorityQueue<>(2, Comparator.comparingLong(Candidate::arrival));
+    private long checked;
+    private boolean wasGrantable = true;
 
-    private @Nullable Candidate last;
-    private boolean thoseWhoHoldAdded;
-
-    Grants(Locks locks, List<Freed> freed) {
+    private Grants(Locks locks) {
         this.locks = locks;
-        Set<Line> lines = new LinkedHashSet<>();
-        Set<Pools.Place> pools = new LinkedHashSet<>();
+        this.budget = new SearchBudget(locks);
+    }
+
+    /** The pass after these targets are no longer held or waited for. */
+    public static Grants after(Locks locks, List<Freed> freed) {
+        Grants grants = new Grants(locks);
+        Map<Pools.Place, Freed> pools = new LinkedHashMap<>();
+        Map<Queues.Queue, Freed> queues = new LinkedHashMap<>();
         boolean elsewhere = false;
         for (Freed one : freed) {
-            elsewhere |= one.elsewhere;
-            if (one.target.isClaim()) {
-                pools.add(Pools.placeOf(one.namespace, one.target));
+            if (one.target().isClaim()) {
+                pools.put(Pools.placeOf(one.namespace(), one.target()), one);
             } else {
-                addLines(one, lines);
-            }
-        }
-        lines.forEach(line -> advance(new Candidate(0, line)));
-        pools.forEach(pool -> advance(new Candidate(0, null, pool)));
-        if (elsewhere) {
-            addThoseHeldUpInLine();
-        }
-    }
-
-    /** Checks all waiting requests. */
-    Grants(Locks locks) {
-        this.locks = locks;
-        locks.waiting().forEach(entry -> candidates.add(new Candidate(entry.key(), null)));
-    }
-
-    Grants(Locks locks, boolean elsewhere) {
-        this.locks = locks;
-        if (elsewhere) {
-            addThoseHeldUpInLine();
-        }
-    }
-
-    /** Adds the queues that a target blocked: at its path, at the prefixes above it, and below it. */
-    private void addLines(Freed freed, Set<Line> lines) {
-        Target target = freed.target;
-        AbsolutePath path = target.path();
-        LockNode node = locks.tree(freed.namespace);
-        for (int depth = 0; node != null; depth++) {
-            for (Mode mode : MODES) {
-                if (mode.conflictsWith(target.mode())) {
-                    addLine(lines, node, freed.namespace, path, depth, Scope.PREFIX, mode);
-                    if (depth == path.depth()) {
-                        addLine(lines, node, freed.namespace, path, depth, Scope.ELEMENT, mode);
-                        if (target.scope() == Scope.PREFIX) {
-                            lines.add(new Line(freed.namespace, path, true, Scope.ELEMENT, mode));
-                        }
-                    }
+                for (Queues.Queue queue : locks.queues().against(one.namespace(), one.target())) {
+                    queues.merge(queue, one, (first, second) -> first.after() <= second.after() ? first : second);
                 }
             }
-            node = depth == path.depth() ? null : node.children().get(path.section(depth));
+            elsewhere |= one.elsewhere();
+        }
+        pools.forEach((pool, one) -> grants.advance(after -> grants.headOf(pool, after), 0, taskOf(one)));
+        queues.forEach(grants::add);
+        if (elsewhere) {
+            grants.addAllWhoHold();
+        }
+        return grants;
+    }
+
+    /** The pass after a request was queued. If others wait for its owner, requests behind these may now overtake. */
+    public static Grants after(Locks locks, WaitingRequest newcomer) {
+        Grants grants = new Grants(locks);
+        if (locks.isPerhapsWaitedFor(newcomer.owner())) {
+            grants.addAllWhoHold();
+        }
+        return grants;
+    }
+
+    /** The pass that does a task of the backlog, for the requests that arrived later than {@code after}. */
+    public static Grants of(Locks locks, Backlog.Task task, long after) {
+        if (task.kind() == Backlog.Kind.GRANT) {
+            return after(locks, List.of(new Freed(task.namespace(), task.target(), false, after)));
+        }
+        Grants grants = new Grants(locks);
+        grants.advance(locks::nextArrival, after, task);
+        return grants;
+    }
+
+    private void add(Queues.Queue queue, Freed freed) {
+        advance(after -> nextInTurn(queue, after), freed.after(), taskOf(freed));
+        if (!locks.holdAndWait().isEmpty()) {
+            advance(after -> nextOvertaker(queue, after), freed.after(), null);
         }
     }
 
-    private static void addLine(
-            Set<Line> lines, LockNode node, String namespace, AbsolutePath path, int depth, Scope scope, Mode mode) {
-        if (!node.queue().of(scope, mode).isEmpty()) {
-            lines.add(new Line(namespace, path.ancestor(depth), false, scope, mode));
+    private static Backlog.Task taskOf(Freed freed) {
+        return new Backlog.Task(Backlog.Kind.GRANT, freed.namespace(), freed.target());
+    }
+
+    private void addAllWhoHold() {
+        if ((long) locks.holdAndWait().size() * CHECK_STEPS <= budget.left()) {
+            advance(this::nextWhoHolds, 0, null);
         }
     }
 
-    private void addThoseHeldUpInLine() {
-        locks.heldUpInLine().forEach(entry -> candidates.add(new Candidate(entry.key(), null)));
-    }
-
-    private void addThoseWhoHold() {
-        if (!thoseWhoHoldAdded) {
-            thoseWhoHoldAdded = true;
-            locks.holdAndWait().forEach(entry -> candidates.add(new Candidate(entry.key(), null)));
+    private void advance(Source source, long after, Backlog.@Nullable Task rest) {
+        long next = source.next(after);
+        if (next != Queues.NONE) {
+            candidates.add(new Candidate(next, source, rest));
         }
     }
 
-    /** The next request that can be granted, or null when there is none. */
+    /** A claim that was checked and still waits blocks all the others. */
+    private long headOf(Pools.Place place, long after) {
+        Pools.Pool pool = locks.pools().at(place);
+        OrderedMap.Entry<Long, LeaseId> head =
+                pool == null ? null : pool.queue().first();
+        return head != null && head.key() > after ? head.key() : Queues.NONE;
+    }
+
+    private long nextInTurn(Queues.Queue queue, long after) {
+        long next = locks.queues().next(queue, after);
+        if (next == Queues.NONE) {
+            return next;
+        }
+        Owner holder = locks.holders().blocking(queue, true);
+        if (holder != null) { // its own locks don't block the holder
+            WaitingRequest own = locks.waitingOf(holder);
+            return own != null && own.arrival() > after ? own.arrival() : Queues.NONE;
+        }
+        return next <= locks.queues().blocking(queue) ? next : Queues.NONE;
+    }
+
+    private long nextOvertaker(Queues.Queue queue, long after) {
+        long next = locks.queuesOfHolders().next(queue, after);
+        return next == Queues.NONE || locks.holders().blocking(queue, true) == null ? next : Queues.NONE;
+    }
+
+    private long nextWhoHolds(long after) {
+        OrderedMap.Entry<Long, Boolean> next = locks.holdAndWait().higher(after);
+        return next == null ? Queues.NONE : next.key();
+    }
+
+    /** The next request to check with {@link #isGrantable}, or null at the end of the pass. */
     public @Nullable WaitingRequest next() {
-        while (true) {
-            if (last != null) {
-                advance(last);
-            }
-            last = candidates.poll();
-            if (last == null) {
-                return null;
-            }
-            if (judged.add(last.arrival)) {
-                WaitingRequest request = locks.waitingAt(last.arrival);
-                if (request != null) {
-                    if (!mustWait(request)) {
-                        return request;
-                    }
-                    locks.noteWhatHoldsUp(request);
-                }
+        while (!candidates.isEmpty() && candidates.element().arrival <= checked) {
+            Candidate done = candidates.remove();
+            if (done.rest != null || wasGrantable || budget.take(CHECK_STEPS)) {
+                advance(done.source, checked, done.rest);
             }
         }
+        return candidates.isEmpty() ? null : locks.byArrival(candidates.element().arrival);
     }
 
-    private boolean mustWait(WaitingRequest request) {
-        if (request.isClaim()) {
-            return locks.mustWait(request);
-        }
-        if (!occupied.isEmpty()
-                && !locks.holdsSomething(request.owner())
-                && request.targets().stream()
-                        .anyMatch(t -> occupied.contains(new Spot(request.namespace(), t.path())))) {
-            return true;
-        }
-        if (!locks.mustWait(request)) {
-            return false;
-        }
-        for (Target target : request.targets()) {
-            if (target.mode() == Mode.EXCLUSIVE) {
-                occupied.add(new Spot(request.namespace(), target.path()));
-            }
-        }
-        return true;
+    /** Checks the request that {@link #next} has returned. */
+    public boolean isGrantable(WaitingRequest request) {
+        checked = request.arrival();
+        wasGrantable = !locks.mustWait(request, budget);
+        return wasGrantable;
     }
 
-    /** Adds the next candidate, if any, from the same queue as {@code from}. */
-    private void advance(Candidate from) {
-        if (from.pool != null) {
-            Pools.Pool pool = locks.pools().at(from.pool);
-            OrderedMap.Entry<Long, LeaseId> first =
-                    pool == null ? null : pool.queue().first();
-            if (first != null && first.key() != from.arrival) { // otherwise the head blocks the whole queue
-                candidates.add(new Candidate(first.key(), null, from.pool));
-            }
-            return;
-        }
-        Line line = from.line;
-        if (line == null) {
-            return;
-        }
-        if (!line.below && !occupied.isEmpty() && occupied.contains(new Spot(line.namespace, line.path))) {
-            addThoseWhoHold();
-            return;
-        }
-        LockNode root = locks.tree(line.namespace);
-        LockNode node = Conflicts.find(root, line.path);
-        if (node == null) {
-            return;
-        }
-        Long next = next(node, line, from.arrival);
-        if (next == null) {
-            return;
-        }
-        Owner holder = Conflicts.barrier(root, line.path, line.mode, line.below);
-        if (holder == null) {
-            candidates.add(new Candidate(next, line));
-            return;
-        }
-        WaitingRequest itsOwn = locks.waitingOf(holder);
-        if (itsOwn != null) {
-            candidates.add(new Candidate(itsOwn.arrival(), null));
-        }
-    }
-
-    private static @Nullable Long next(LockNode node, Line line, long after) {
-        if (!line.below) {
-            OrderedMap.Entry<Long, Target> next =
-                    node.queue().of(line.scope, line.mode).higher(after);
-            return next == null ? null : next.key();
-        }
-        OrderedMap<Place, Target> queue =
-                line.mode == Mode.EXCLUSIVE ? node.exclusiveQueueBelow() : node.sharedQueueBelow();
-        OrderedMap.Entry<Place, Target> next = queue.higher(new Place(after, Integer.MAX_VALUE));
-        return next == null ? null : next.key().arrival();
+    /** The tasks that do the rest of this pass. */
+    public List<Backlog.Task> rest() {
+        return candidates.stream()
+                .map(Candidate::rest)
+                .filter(Objects::nonNull)
+                .sorted()
+                .toList();
     }
 }

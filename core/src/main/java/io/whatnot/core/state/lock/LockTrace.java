@@ -62,8 +62,7 @@ public final class LockTrace {
         if (target.isClaim()) {
             return locks.pools().of(namespace, target).queue().size();
         }
-        LockNode node = Conflicts.find(locks.tree(namespace), target.path());
-        return node == null ? 0 : node.queue().size();
+        return locks.queues().lengthAt(namespace, target.path());
     }
 
     /**
@@ -73,7 +72,7 @@ public final class LockTrace {
     public List<Obstacle> heldIn(String namespace, AbsolutePath path, Scope scope, int max) {
         Target all = new Target(path, scope, Mode.EXCLUSIVE);
         Map<LeaseId, Obstacle> found = new LinkedHashMap<>();
-        Conflicts.held(locks.tree(namespace), all, (id, owner) -> {
+        locks.holders().visit(namespace, all, (id, owner) -> {
             Lease lease = locks.byId(id);
             Target target = conflicting(lease.targets(), all);
             if (target != null) {
@@ -87,6 +86,18 @@ public final class LockTrace {
             }
         }
         return List.copyOf(found.values());
+    }
+
+    /** Whether a namespace has more than so many held targets, or more than so many that are waited for. */
+    public boolean hasMoreThan(String namespace, int max) {
+        Target all = Target.prefix("/");
+        long held = locks.holders().count(namespace, all);
+        long wanted = locks.queues().count(namespace, all, Queues.NONE);
+        for (OrderedMap.Entry<Pools.Place, Pools.Pool> pool : locks.pools().in(namespace)) {
+            held += pool.value().claims().size();
+            wanted += pool.value().queue().size();
+        }
+        return held > max || wanted > max;
     }
 
     /** Up to {@code max} claims of a pool, by id. */
@@ -129,7 +140,7 @@ public final class LockTrace {
     public List<Obstacle> waitingIn(String namespace, AbsolutePath path, Scope scope, int max) {
         Target all = new Target(path, scope, Mode.EXCLUSIVE);
         TreeMap<Long, Obstacle> found = new TreeMap<>();
-        Conflicts.waiting(locks.tree(namespace), all, WaitingRequest.NOT_ARRIVED, arrival -> {
+        locks.queues().visit(namespace, all, WaitingRequest.NOT_ARRIVED, arrival -> {
             WaitingRequest request = locks.byArrival(arrival);
             Target target = conflicting(request.targets(), all);
             if (target != null) {
@@ -157,13 +168,12 @@ public final class LockTrace {
             return obstaclesToClaim(request, max);
         }
         List<Obstacle> found = new ArrayList<>();
-        LockNode root = locks.tree(request.namespace());
         List<Target> wanted = showsAll
                 ? request.targets()
                 : request.targets().stream().filter(shown).toList();
         for (Target target : wanted) {
-            Conflicts.held(root, target, (id, owner) -> {
-                if (found.size() < max && !owner.equals(request.owner()) && !isFound(found, locks.byId(id), null)) {
+            locks.holders().visitOthers(request.namespace(), target, request.owner(), (id, owner) -> {
+                if (found.size() < max && !isFound(found, locks.byId(id), null)) {
                     Lease lease = locks.byId(id);
                     addIfShown(found, lease, null, conflicting(lease.targets(), target));
                 }
@@ -173,9 +183,9 @@ public final class LockTrace {
         if (!showsAll) {
             found.sort(LEASES_BY_TARGET); // the search meets a lease at its first target, which may be hidden
         }
-        WaitSearch search = new WaitSearch(locks, request);
+        WaitSearch search = new WaitSearch(locks, request, new SearchBudget(locks));
         for (Target target : wanted) {
-            Conflicts.waiting(root, target, request.arrival(), arrival -> {
+            locks.queues().visit(request.namespace(), target, request.arrival(), arrival -> {
                 WaitingRequest earlier = locks.byArrival(arrival);
                 if (found.size() < max && !isFound(found, null, earlier) && locks.isBehind(request, arrival, search)) {
                     addIfShown(found, null, earlier, conflicting(earlier.targets(), target));
@@ -228,7 +238,6 @@ public final class LockTrace {
      * request with several conflicting targets counts once for each.
      */
     public long position(WaitingRequest request) {
-        LockNode root = locks.tree(request.namespace());
         long position = 1;
         if (request.isClaim()) {
             return position
@@ -238,7 +247,7 @@ public final class LockTrace {
                             .rank(request.arrival());
         }
         for (Target target : request.targets()) {
-            position += Conflicts.countWaiting(root, target, request.arrival());
+            position += locks.queues().count(request.namespace(), target, request.arrival());
         }
         return position;
     }

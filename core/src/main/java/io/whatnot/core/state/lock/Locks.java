@@ -2,11 +2,12 @@ package io.whatnot.core.state.lock;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Caching;
+import io.whatnot.core.model.ClusterCommand;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
-import io.whatnot.core.state.lock.LockNode.Place;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * waits for conflicting earlier requests, except those already found to wait for its own owner.
  *
  * <p>Checking a request costs O(depth). The wait-for search ({@link WaitSearch}) runs only if the request conflicts
- * with waiting requests and another request waits for its owner.
+ * with waiting requests and another request waits for its owner. If it gives up, {@link Overtaking} may still decide.
  */
 public final class Locks {
     /** The estimated sizes of a lease or request and of each target, without strings. */
@@ -43,12 +45,13 @@ public final class Locks {
     private final Edit edit;
     private final Pools pools;
     private final Recallable recallable;
-    private OrderedMap<String, LockNode> trees;
+    private final Holders holders;
+    private final Holdings holdings;
+    private final Queues queues;
+    private final Queues queuesOfHolders;
+    private final Backlog backlog;
     private OrderedMap<LeaseId, Lease> leases;
     private OrderedMap<String, OrderedMap<LeaseId, Boolean>> byNamespace;
-    /** The locks and claims of owners with a label, to quickly find an owner's leases at, above or below a path. */
-    private OrderedMap<HeldAt, Target> byOwner;
-
     private OrderedMap<Long, WaitingRequest> waiting;
     private OrderedMap<LeaseId, Long> arrivals;
     /** The arrival number of each owner's waiting request. */
@@ -59,37 +62,13 @@ public final class Locks {
     /** The namespaces in which deadlock breaking is off. */
     private OrderedMap<String, Boolean> deadlocksStay;
 
+    private boolean isBounded;
+
+    /** The steps of the searches since {@link #beginEntry}. Nothing depends on it in a published state. */
+    private int stepsOfEntry;
+
     private long lastArrival;
     private long bytes;
-
-    /** A target that an owner holds. At the same path, the highest token sorts first. */
-    private record HeldAt(Owner owner, String namespace, AbsolutePath path, long token, LeaseId lease)
-            implements Comparable<HeldAt> {
-        private static final LeaseId NO_LEASE = new LeaseId(0, 0);
-
-        static HeldAt of(Lease lease, Target target) {
-            return new HeldAt(lease.owner(), lease.namespace(), target.path(), lease.token(), lease.id());
-        }
-
-        /** A key that sorts before all targets of an owner. */
-        static HeldAt first(Owner owner) {
-            return first(owner, "", AbsolutePath.ROOT);
-        }
-
-        /** A key that sorts before all targets of an owner at a path. */
-        static HeldAt first(Owner owner, String namespace, AbsolutePath path) {
-            return new HeldAt(owner, namespace, path, Long.MAX_VALUE, NO_LEASE);
-        }
-
-        @Override
-        public int compareTo(HeldAt other) {
-            int order = owner.compareTo(other.owner);
-            order = order != 0 ? order : namespace.compareTo(other.namespace);
-            order = order != 0 ? order : path.compareTo(other.path);
-            order = order != 0 ? order : Long.compare(other.token, token);
-            return order != 0 ? order : lease.compareTo(other.lease);
-        }
-    }
 
     /**
      * A wait-for edge from a request to a held lease.
@@ -105,12 +84,15 @@ public final class Locks {
         this.edit = edit;
         this.pools = new Pools(edit);
         this.recallable = new Recallable(edit);
-        this.trees = OrderedMap.empty();
+        this.holders = new Holders(edit);
+        this.holdings = new Holdings(edit);
+        this.queues = new Queues(edit);
+        this.queuesOfHolders = new Queues(edit);
+        this.backlog = new Backlog(edit);
         this.leases = OrderedMap.empty();
         this.byNamespace = OrderedMap.empty();
         this.waiting = OrderedMap.empty();
         this.arrivals = OrderedMap.empty();
-        this.byOwner = OrderedMap.empty();
         this.waitingOwners = OrderedMap.empty();
         this.holdAndWait = OrderedMap.empty();
         this.heldUpInLine = OrderedMap.empty();
@@ -122,12 +104,17 @@ public final class Locks {
         this.edit = edit;
         this.pools = new Pools(from.pools, edit);
         this.recallable = new Recallable(from.recallable, edit);
-        this.trees = from.trees;
+        this.holders = new Holders(from.holders, edit);
+        this.holdings = new Holdings(from.holdings, edit);
+        this.queues = new Queues(from.queues, edit);
+        this.queuesOfHolders = new Queues(from.queuesOfHolders, edit);
+        this.backlog = new Backlog(from.backlog, edit);
+        this.isBounded = from.isBounded;
+        this.stepsOfEntry = from.stepsOfEntry;
         this.leases = from.leases;
         this.byNamespace = from.byNamespace;
         this.waiting = from.waiting;
         this.arrivals = from.arrivals;
-        this.byOwner = from.byOwner;
         this.waitingOwners = from.waitingOwners;
         this.holdAndWait = from.holdAndWait;
         this.heldUpInLine = from.heldUpInLine;
@@ -151,6 +138,16 @@ public final class Locks {
     /** The cached leases that are not recalled yet. */
     public Recallable recallable() {
         return recallable;
+    }
+
+    /** The work that is left for the next entries. */
+    public Backlog backlog() {
+        return backlog;
+    }
+
+    /** Whether the rules of feature level 15 apply, which bound the work of an entry. */
+    public boolean isBounded() {
+        return isBounded;
     }
 
     /** Returns a view for looking up the current holders, queues and blockers. */
@@ -242,28 +239,17 @@ public final class Locks {
         return found;
     }
 
-    /** The leases of an owner, by id. */
-    public List<Lease> leasesOf(Owner owner) {
-        Map<LeaseId, Lease> found = new TreeMap<>();
-        Iterator<OrderedMap.Entry<HeldAt, Target>> all = heldBy(owner).iterator(HeldAt.first(owner), true);
-        while (all.hasNext()) {
-            HeldAt held = all.next().key();
-            if (!held.owner.equals(owner)) {
-                break;
-            }
-            found.putIfAbsent(held.lease, byId(held.lease));
-        }
-        return List.copyOf(found.values());
+    /** Whether a lease of an owner covers a target, and passes a test. */
+    public boolean isCovered(String namespace, Target target, Owner owner, Predicate<LeaseId> test) {
+        return holdings.highestToken(owner, namespace, target, test) != 0;
     }
 
     /** The leases of other owners that conflict with one of the targets, by id. */
     public List<Lease> heldAgainst(String namespace, List<Target> targets, Owner owner) {
         Map<LeaseId, Lease> found = new TreeMap<>();
         for (Target target : locksOf(targets)) {
-            Conflicts.held(trees.get(namespace), target, (id, holder) -> {
-                if (!holder.equals(owner)) {
-                    found.putIfAbsent(id, byId(id));
-                }
+            holders.visitOthers(namespace, target, owner, (id, holder) -> {
+                found.putIfAbsent(id, byId(id));
                 return true;
             });
         }
@@ -293,56 +279,36 @@ public final class Locks {
 
     /** Whether a lock that another owner holds conflicts with one of the targets. O(depth). */
     public boolean isHeldAgainst(String namespace, List<Target> targets, Owner owner) {
-        LockNode root = trees.get(namespace);
         for (Target target : locksOf(targets)) {
-            if (isHeldAgainst(root, namespace, target, owner)) {
+            if (isHeldAgainst(namespace, target, owner)) {
                 return true;
             }
         }
         return false;
     }
 
+    private boolean isHeldAgainst(String namespace, Target target, Owner owner) {
+        int count = holders.count(namespace, target);
+        if (count == 0) {
+            return false;
+        }
+        if (count <= LeaseCommand.TARGETS_MAX) { // as many as an owner without a label can hold
+            return !holders.visitOthers(namespace, target, owner, (id, other) -> false);
+        }
+        return !holdings.hasAny(owner) || count > holdings.countAgainst(owner, namespace, target);
+    }
+
+    /** How many of an owner's own locks a list of the blockers of this target may have to skip. O(depth). */
+    public int ownAgainst(String namespace, Target target, Owner owner) {
+        return target.isClaim() || !holdings.hasAny(owner) ? 0 : holdings.countAgainst(owner, namespace, target);
+    }
+
     /** Whether a path, a descendant or an enclosing prefix is locked, claimed or waited for. O(depth). */
     public boolean isInUse(String namespace, AbsolutePath path) {
         Target all = new Target(path, Scope.PREFIX, Mode.EXCLUSIVE);
-        LockNode root = trees.get(namespace);
-        return !Conflicts.held(root, all, (id, owner) -> false)
-                || !Conflicts.waiting(root, all, WaitingRequest.NOT_ARRIVED, arrival -> false)
+        return holders.count(namespace, all) > 0
+                || queues.nextAgainst(namespace, all, 0) != Queues.NONE
                 || pools.isClaimed(namespace, path);
-    }
-
-    private boolean isHeldAgainst(@Nullable LockNode root, String namespace, Target target, Owner owner) {
-        if (Conflicts.isHeldByAnother(root, target.path(), target.mode(), owner)) {
-            return true;
-        }
-        if (target.scope() == Scope.ELEMENT) {
-            return false;
-        }
-        LockNode node = Conflicts.find(root, target.path());
-        int below = node == null ? 0 : node.heldBelow(target.mode());
-        return below > 0 && below > ownBelow(namespace, target, owner);
-    }
-
-    /** How many of the conflicting targets held below a prefix are the owner's own. */
-    private int ownBelow(String namespace, Target prefix, Owner owner) {
-        int own = 0;
-        Iterator<OrderedMap.Entry<HeldAt, Target>> held =
-                heldBy(owner).iterator(HeldAt.first(owner, namespace, prefix.path()), true);
-        while (held.hasNext()) {
-            OrderedMap.Entry<HeldAt, Target> next = held.next();
-            Target target = next.value();
-            if (!next.key().owner.equals(owner)
-                    || !next.key().namespace.equals(namespace)
-                    || !target.path().startsWith(prefix.path())) {
-                break;
-            }
-            if (!target.isClaim()
-                    && target.mode().conflictsWith(prefix.mode())
-                    && target.path().depth() > prefix.path().depth()) {
-                own++;
-            }
-        }
-        return own;
     }
 
     private static List<Target> locksOf(List<Target> targets) {
@@ -351,6 +317,10 @@ public final class Locks {
 
     /** Whether the request can't be granted now. */
     public boolean mustWait(WaitingRequest request) {
+        return mustWait(request, new SearchBudget(this));
+    }
+
+    boolean mustWait(WaitingRequest request, SearchBudget budget) {
         if (request.isClaim()) {
             return pools.mustWait(request.namespace(), request.targets().get(0), request.arrival());
         }
@@ -360,11 +330,14 @@ public final class Locks {
         if (waiting.isEmpty()) {
             return false;
         }
-        LockNode root = trees.get(request.namespace());
-        WaitSearch search = new WaitSearch(this, request);
+        WaitSearch search = new WaitSearch(this, request, budget);
         for (Target target : request.targets()) {
-            if (!Conflicts.waiting(root, target, request.arrival(), arrival -> !isBehind(request, arrival, search))) {
-                return true;
+            if (!queues.visit(
+                    request.namespace(), target, request.arrival(), arrival -> !isBehind(request, arrival, search))) {
+                return !(isBounded
+                        && budget.isExceeded()
+                        && isPerhapsWaitedFor(request)
+                        && Overtaking.isProven(this, request));
             }
         }
         return false;
@@ -386,6 +359,55 @@ public final class Locks {
     /** Iterates over the deadlocks to break; see {@link Deadlocks}. */
     public Deadlocks deadlocks() {
         return new Deadlocks(this);
+    }
+
+    /** The waits of a cycle that {@link CycleSearch} has found in an earlier state; empty if one of them has ended. */
+    public List<Wait> waitsOf(ClusterCommand.ResolveWaits.Cycle cycle) {
+        List<Long> listed = cycle.requests();
+        boolean isWhole = listed.size() == cycle.size();
+        List<Wait> waits = new ArrayList<>();
+        for (int i = 0; i < listed.size() - (isWhole ? 0 : 1); i++) {
+            WaitingRequest request = waiting.get(listed.get(i));
+            WaitingRequest next = waiting.get(listed.get((i + 1) % listed.size()));
+            Wait wait = request == null || next == null ? null : waitFor(request, next);
+            if (wait == null) {
+                return List.of();
+            }
+            waits.add(wait);
+        }
+        return !isWhole || waits.stream().anyMatch(wait -> cutsDeadlocksIn(wait.request.namespace()))
+                ? waits
+                : List.of();
+    }
+
+    /** The wait of a request for a lease of another request's owner, or null. */
+    @Nullable
+    Wait waitFor(WaitingRequest request, WaitingRequest other) {
+        for (Target target : request.targets()) {
+            LeaseId held = target.isClaim()
+                    ? pools.of(request.namespace(), target).blockingClaimOf(other.owner())
+                    : request.owner().equals(other.owner())
+                            ? null
+                            : holdings.oneAgainst(other.owner(), request.namespace(), target);
+            if (held != null) {
+                return new Wait(request, target, byId(held));
+            }
+        }
+        return null;
+    }
+
+    /** Whether the wait-for graph has an owner that holds and waits. Without one, it has no cycle. */
+    public boolean mayHaveCycles() {
+        return !holdAndWait.isEmpty();
+    }
+
+    /** True only if nothing that the wait-for graph depends on has changed between two published states. */
+    @SuppressWarnings("ReferenceEquality") // a published map is replaced when it changes
+    public boolean hasSameWaitsAs(Locks other) {
+        return leases == other.leases
+                && waiting == other.waiting
+                && deadlocksStay == other.deadlocksStay
+                && pools.all() == other.pools.all();
     }
 
     /** Whether deadlock breaking is on in a namespace. A deadlock is broken if any of its namespaces has it on. */
@@ -417,34 +439,16 @@ public final class Locks {
 
     /**
      * The token of the owner's lease that covers all targets, or 0. If there are several, returns the highest, because
-     * a resource that has seen it rejects the others. Checks only leases at or above the first target: a covering lease
-     * must have a target there.
+     * a resource that has seen it rejects the others.
      */
     public long coveringToken(String namespace, List<Target> targets, Owner owner) {
-        if (!holdsSomething(owner)) {
+        if (!holdsSomething(owner) || targets.get(0).isClaim()) {
             return 0;
         }
-        AbsolutePath first = targets.get(0).path();
-        long token = 0;
-        for (int depth = 0; depth <= first.depth(); depth++) {
-            AbsolutePath path = first.ancestor(depth);
-            Iterator<OrderedMap.Entry<HeldAt, Target>> held =
-                    heldBy(owner).iterator(HeldAt.first(owner, namespace, path), true);
-            while (held.hasNext()) {
-                HeldAt next = held.next().key();
-                if (!next.owner.equals(owner)
-                        || !next.namespace.equals(namespace)
-                        || !next.path.equals(path)
-                        || next.token <= token) {
-                    break;
-                }
-                Lease lease = byId(next.lease);
-                if (targets.stream().allMatch(target -> lease.covers(namespace, target))) {
-                    token = next.token;
-                }
-            }
-        }
-        return token;
+        return holdings.highestToken(owner, namespace, targets.get(0), id -> {
+            Lease lease = byId(id);
+            return targets.stream().allMatch(target -> lease.covers(namespace, target));
+        });
     }
 
     /** Whether a namespace has a lease or a claim. */
@@ -463,6 +467,17 @@ public final class Locks {
     }
 
     // ---- changes
+
+    /** Gives the searches a new {@link SearchBudget}. */
+    public void beginEntry() {
+        stepsOfEntry = 0;
+    }
+
+    /** Applies the rules of feature level 15 from now on. */
+    public void bound() {
+        isBounded = true;
+        heldUpInLine = OrderedMap.empty();
+    }
 
     /** Adds a lease, or replaces the lease with the same id. */
     public void grant(Lease lease) {
@@ -500,12 +515,9 @@ public final class Locks {
     private void hold(Lease lease, boolean ends) {
         recallable.note(lease, ends);
         for (Target target : lease.targets()) {
-            if (lease.owner().hasLabel()) {
-                HeldAt held = HeldAt.of(lease, target);
-                byOwner = ends ? byOwner.remove(edit, held) : byOwner.put(edit, held, target);
-            }
+            holdings.note(lease, target, ends);
             if (!target.isClaim()) {
-                step(lease.namespace(), new LockNode.Step.Hold(target, lease.id(), lease.owner(), ends));
+                holders.note(lease, target, ends);
             } else if (ends) {
                 pools.free(lease.namespace(), target, lease.id());
             } else {
@@ -547,7 +559,7 @@ public final class Locks {
         bytes -= bytes(request.targets(), request.owner(), request.label());
         waiting = waiting.remove(edit, request.arrival());
         arrivals = arrivals.remove(edit, request.id());
-        holdAndWait = holdAndWait.remove(edit, request.arrival());
+        noteHolding(request, false);
         heldUpInLine = heldUpInLine.remove(edit, request.arrival());
         waitingOwners = waitingOwners.remove(edit, request.owner());
     }
@@ -562,24 +574,25 @@ public final class Locks {
             }
             return;
         }
-        for (int i = 0; i < request.targets().size(); i++) {
-            step(
-                    request.namespace(),
-                    new LockNode.Step.Wait(request.targets().get(i), new Place(request.arrival(), i), ends));
-        }
-    }
-
-    private void step(String namespace, LockNode.Step step) {
-        trees = trees.update(edit, namespace, root -> LockNode.apply(edit, root, step));
+        queues.note(request, ends);
     }
 
     /** Notes whether an owner that waits holds something. */
     private void noteHolding(Owner owner) {
-        Long arrival = waitingOwners.get(owner);
-        if (arrival != null) {
-            holdAndWait =
-                    holdsSomething(owner) ? holdAndWait.put(edit, arrival, true) : holdAndWait.remove(edit, arrival);
-            noteWhatHoldsUp(byArrival(arrival));
+        WaitingRequest request = waitingOf(owner);
+        if (request != null) {
+            noteHolding(request, holdsSomething(owner));
+            if (!isBounded) {
+                noteWhatHoldsUp(request);
+            }
+        }
+    }
+
+    private void noteHolding(WaitingRequest request, boolean holds) {
+        long arrival = request.arrival();
+        if (holds != holdAndWait.containsKey(arrival)) {
+            holdAndWait = holds ? holdAndWait.put(edit, arrival, true) : holdAndWait.remove(edit, arrival);
+            queuesOfHolders.note(request, !holds);
         }
     }
 
@@ -593,53 +606,26 @@ public final class Locks {
                 : heldUpInLine.remove(edit, request.arrival());
     }
 
-    /** The requests to grant after these targets are no longer held or waited for. */
-    public Grants grantsAfter(List<Grants.Freed> freed) {
-        return new Grants(this, freed);
-    }
-
-    /** The requests to grant after granting was suspended. */
-    public Grants grantsToAll() {
-        return new Grants(this);
-    }
-
-    /**
-     * The requests to grant after a new request was queued. If other requests wait for its owner, the requests behind
-     * them may now be allowed to overtake.
-     */
-    public Grants grantsAfter(WaitingRequest newcomer) {
-        return new Grants(this, holdsSomething(newcomer.owner()) && isWaitedFor(newcomer.owner()));
-    }
-
-    /** Whether another request waits for a lease of this request's owner, or is queued behind this request. */
+    /** Whether another request may wait for a lease of this request's owner, or is queued behind this request. */
     public boolean isWaitedFor(WaitingRequest request) {
-        return isWaitedFor(request.owner())
-                || request.locks().stream()
-                        .anyMatch(target ->
-                                Conflicts.isAwaitedAfter(tree(request.namespace()), target, request.arrival()));
+        return !holdAndWait.isEmpty() // the answer matters only for requests that can overtake
+                && (isWaitedFor(request.owner())
+                        || request.locks().stream()
+                                .anyMatch(target -> queues.nextAgainst(request.namespace(), target, request.arrival())
+                                        != Queues.NONE));
     }
 
-    /**
-     * Whether a request may be waiting for one of the owner's leases. The answer matters only for the requests in
-     * {@code heldUpInLine}, so this checks at most that many targets and then assumes true.
-     */
-    private boolean isWaitedFor(Owner owner) {
-        return isWaitedFor(owner, heldUpInLine.size());
+    /** Whether a request may be waiting for one of the owner's leases. Below level 15, {@code heldUpInLine} is at stake. */
+    boolean isWaitedFor(Owner owner) {
+        return isWaitedFor(owner, isBounded ? LOOKS_MAX : heldUpInLine.size());
     }
 
+    /** Checks at most so many targets, and then assumes true. */
     private boolean isWaitedFor(Owner owner, int looksMax) {
-        int looks = 0;
-        Iterator<OrderedMap.Entry<HeldAt, Target>> all = heldBy(owner).iterator(HeldAt.first(owner), true);
-        while (all.hasNext()) {
-            OrderedMap.Entry<HeldAt, Target> held = all.next();
-            if (!held.key().owner.equals(owner)) {
-                return false;
-            }
-            if (++looks > looksMax || isWaitedFor(owner, held.key().namespace, held.value())) {
-                return true;
-            }
-        }
-        return false;
+        int[] looks = new int[1];
+        return owner.hasLabel()
+                && !holdings.visit(
+                        owner, (id, namespace, held) -> ++looks[0] <= looksMax && !isWaitedFor(owner, namespace, held));
     }
 
     private boolean isWaitedFor(Owner owner, String namespace, Target held) {
@@ -647,27 +633,57 @@ public final class Locks {
             Pools.Pool pool = pools.of(namespace, held);
             return pool.isOfOne() && !pool.queue().isEmpty();
         }
-        return !Conflicts.waiting(
-                trees.get(namespace),
+        return !queues.visit(
+                namespace,
                 held,
-                WaitingRequest.NOT_ARRIVED,
+                Queues.NONE,
                 arrival -> byArrival(arrival).owner().equals(owner));
     }
 
     // ---- for the searches of this package
 
-    @Nullable
-    LockNode tree(String namespace) {
-        return trees.get(namespace);
+    int stepsOfEntry() {
+        return edit.isOpen() ? stepsOfEntry : 0;
+    }
+
+    void countSteps(int steps) {
+        if (isBounded && edit.isOpen()) {
+            stepsOfEntry += steps;
+        }
+    }
+
+    Holders holders() {
+        return holders;
+    }
+
+    Holdings holdings() {
+        return holdings;
+    }
+
+    Queues queues() {
+        return queues;
+    }
+
+    /** The queues with only the requests whose owners hold something. */
+    Queues queuesOfHolders() {
+        return queuesOfHolders;
+    }
+
+    /** The first arrival after the given one that still waits, or {@link Queues#NONE}. */
+    long nextArrival(long after) {
+        OrderedMap.Entry<Long, WaitingRequest> next = waiting.higher(after);
+        return next == null ? Queues.NONE : next.key();
     }
 
     /**
      * Visits the leases that must end before the target can be granted: conflicting locks, or the claims on a pool of
      * size 1. For a larger pool, it is unknown which claims must end.
      */
-    void waitedFor(String namespace, Target target, Conflicts.HeldVisitor visitor) {
+    void waitedFor(String namespace, Target target, SearchBudget budget, Holders.Visitor visitor) {
         if (!target.isClaim()) {
-            Conflicts.held(trees.get(namespace), target, visitor);
+            if (budget.allows(holders.count(namespace, target))) {
+                holders.visit(namespace, target, visitor);
+            }
             return;
         }
         Pools.Pool pool = pools.of(namespace, target);
@@ -681,28 +697,8 @@ public final class Locks {
         }
     }
 
-    /**
-     * A map that contains the owner's locks and claims, and perhaps those of others. An owner without a label has at
-     * most one lease, which is rarely searched for. So its map is only built when needed.
-     */
-    private OrderedMap<HeldAt, Target> heldBy(Owner owner) {
-        if (owner.hasLabel()) {
-            return byOwner;
-        }
-        OrderedMap<HeldAt, Target> held = OrderedMap.empty();
-        Lease only = leases.get(owner.onlyRequest());
-        if (only != null && only.owner().equals(owner)) {
-            Edit temporary = new Edit();
-            for (Target target : only.targets()) {
-                held = held.put(temporary, HeldAt.of(only, target), target);
-            }
-        }
-        return held;
-    }
-
     boolean holdsSomething(Owner owner) {
-        OrderedMap.Entry<HeldAt, Target> first = heldBy(owner).higher(HeldAt.first(owner));
-        return first != null && first.key().owner.equals(owner);
+        return holdings.hasAny(owner);
     }
 
     /** The owner's waiting request, or null. */
@@ -717,13 +713,13 @@ public final class Locks {
         return holdAndWait;
     }
 
-    /** The requests in {@link #holdAndWait()} that only queue order blocks. May also contain others from that set. */
+    /** The requests in {@link #holdAndWait()} that only queue order blocks, and perhaps others. Only below level 15. */
     OrderedMap<Long, Boolean> heldUpInLine() {
         return heldUpInLine;
     }
 
-    @Nullable
-    WaitingRequest waitingAt(long arrival) {
+    /** The waiting request with an arrival number, or null. */
+    public @Nullable WaitingRequest waitingAt(long arrival) {
         return waiting.get(arrival);
     }
 

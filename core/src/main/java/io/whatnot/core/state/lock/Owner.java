@@ -32,11 +32,6 @@ public record Owner(long session, String label, long sequence) implements Compar
         return !label.isEmpty();
     }
 
-    /** The id of the request of an owner without a label. */
-    LeaseId onlyRequest() {
-        return new LeaseId(session, sequence);
-    }
-
     /** Handwritten, like hashCode: each command calls it several times, and the generated version is slower. */
     @Override
     public boolean equals(Object other) {

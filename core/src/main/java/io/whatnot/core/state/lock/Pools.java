@@ -67,6 +67,19 @@ public final class Pools {
             return size == 1;
         }
 
+        /** A claim of this owner for which all waiting claims wait, or null. */
+        @Nullable
+        LeaseId blockingClaimOf(Owner owner) {
+            OrderedMap.Entry<LeaseId, Owner> claim = isOfOne() ? claims.higher(new LeaseId(owner.session(), 0)) : null;
+            while (claim != null && claim.key().session() == owner.session()) {
+                if (claim.value().equals(owner)) {
+                    return claim.key();
+                }
+                claim = claims.higher(claim.key());
+            }
+            return null;
+        }
+
         boolean hasRoomFor(long slots) {
             return used + slots <= size;
         }

@@ -4,7 +4,6 @@ import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.map.Edit;
-import io.whatnot.core.state.map.OrderedMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,18 +15,15 @@ import java.util.TreeSet;
 public final class Recallable {
     private static final long TARGET_BYTES = 500;
 
-    private final Edit edit;
-    private OrderedMap<String, LockNode> trees;
+    private final Holders holders;
     private int count;
 
     Recallable(Edit edit) {
-        this.edit = edit;
-        this.trees = OrderedMap.empty();
+        this.holders = new Holders(edit);
     }
 
     Recallable(Recallable from, Edit edit) {
-        this.edit = edit;
-        this.trees = from.trees;
+        this.holders = new Holders(from.holders, edit);
         this.count = from.count;
     }
 
@@ -41,19 +37,16 @@ public final class Recallable {
         return TARGET_BYTES * targets.size();
     }
 
-    /** The leases of other owners that conflict with one of the targets, by id. */
-    public List<LeaseId> against(String namespace, List<Target> targets, Owner owner) {
-        LockNode root = trees.get(namespace);
-        if (root == null || targets.get(0).isClaim()) {
+    /** Up to {@code max} leases of other owners that conflict with one of the targets, by id. */
+    public List<LeaseId> against(String namespace, List<Target> targets, Owner owner, int max) {
+        if (count == 0 || targets.get(0).isClaim()) {
             return List.of();
         }
         Set<LeaseId> found = new TreeSet<>();
-        for (Target target : targets) {
-            Conflicts.held(root, target, (id, holder) -> {
-                if (!holder.equals(owner)) {
-                    found.add(id);
-                }
-                return true;
+        for (int i = 0; i < targets.size() && found.size() < max; i++) {
+            holders.visitOthers(namespace, targets.get(i), owner, (id, holder) -> {
+                found.add(id);
+                return found.size() < max;
             });
         }
         return List.copyOf(found);
@@ -64,8 +57,7 @@ public final class Recallable {
         if (lease.caching() == Caching.CACHED) {
             count += ends ? -1 : 1;
             for (Target target : lease.targets()) {
-                LockNode.Step step = new LockNode.Step.Hold(target, lease.id(), lease.owner(), ends);
-                trees = trees.update(edit, lease.namespace(), root -> LockNode.apply(edit, root, step));
+                holders.note(lease, target, ends);
             }
         }
     }

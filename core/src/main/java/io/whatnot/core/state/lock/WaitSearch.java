@@ -1,7 +1,6 @@
 package io.whatnot.core.state.lock;
 
 import io.whatnot.core.model.Target;
-import io.whatnot.core.state.lock.LockNode.Place;
 import io.whatnot.core.state.map.OrderedMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,14 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A search caches its results, so it explores each conflicting request once. It tries held edges alone first, which
  * is cheap and nearly always enough.
  *
- * <p>The search is iterative, because stack limits differ between nodes. It is bounded, because no command may keep all
- * nodes busy for long. After {@link #STEPS_MAX} edges it gives up and returns false, so the request queues. That is
- * fair, but may put the request behind one that waits for its owner.
+ * <p>The search is iterative, because stack limits differ between nodes. When its {@link SearchBudget} is exceeded, it
+ * gives up and returns false.
  */
 final class WaitSearch {
-    /** The most edges that a search looks at. */
-    static final int STEPS_MAX = 200_000;
-
     private final Locks locks;
     private final WaitingRequest asked;
     private final Owner goal;
@@ -49,13 +44,14 @@ final class WaitSearch {
     /** The requests known so far to wait for the goal. */
     private Set<Long> waiters = Collections.emptySet();
 
-    private int steps;
+    private final SearchBudget budget;
     /** Whether any request can be waiting for the goal; null before the first call. */
     private @Nullable Boolean isWorthwhile;
 
     /** Searches for requests that wait for this request's owner, over held edges and earlier requests' queue edges. */
-    WaitSearch(Locks locks, WaitingRequest request) {
+    WaitSearch(Locks locks, WaitingRequest request, SearchBudget budget) {
         this.locks = locks;
+        this.budget = budget;
         this.asked = request;
         this.goal = request.owner();
         this.before = request.arrival();
@@ -103,7 +99,7 @@ final class WaitSearch {
             return false;
         }
         settle();
-        return steps <= STEPS_MAX && waiters.contains(from.arrival());
+        return !budget.isExceeded() && waiters.contains(from.arrival());
     }
 
     private boolean isFound(@Nullable WaitingRequest request) {
@@ -118,13 +114,13 @@ final class WaitSearch {
         Node node = new Node(request);
         nodes.put(request.arrival(), node);
         for (Target target : request.targets()) {
-            locks.waitedFor(request.namespace(), target, (id, owner) -> {
+            locks.waitedFor(request.namespace(), target, budget, (id, owner) -> {
                 if (!owner.equals(request.owner()) && node.heldBy.add(owner)) {
                     waitingForHeld
                             .computeIfAbsent(owner, unknown -> new ArrayList<>())
                             .add(node);
                 }
-                return ++steps <= STEPS_MAX;
+                return budget.take(1);
             });
         }
         return node;
@@ -134,13 +130,13 @@ final class WaitSearch {
         Set<Long> seen = new TreeSet<>();
         Deque<Node> todo = new ArrayDeque<>();
         todo.add(from);
-        while (!todo.isEmpty() && steps <= STEPS_MAX) {
+        while (!todo.isEmpty() && !budget.isExceeded()) {
             Node node = todo.remove();
             if (node.heldBy.contains(goal) || waiters.contains(node.arrival())) {
                 return true;
             }
             for (Owner owner : node.heldBy) {
-                steps++;
+                budget.take(1);
                 WaitingRequest next = locks.waitingOf(owner);
                 if (next != null && seen.add(next.arrival())) {
                     todo.add(node(next));
@@ -154,7 +150,7 @@ final class WaitSearch {
     private void explore(Node from) {
         Deque<Node> todo = new ArrayDeque<>();
         todo.add(from);
-        while (!todo.isEmpty() && steps <= STEPS_MAX) {
+        while (!todo.isEmpty() && !budget.isExceeded()) {
             Node node = todo.remove();
             if (node.isExplored) {
                 continue;
@@ -182,42 +178,23 @@ final class WaitSearch {
     /** Records all possible queue edges of a node. */
     private void findLine(Node node) {
         WaitingRequest request = node.request;
-        Conflicts.LineVisitor visitor = new Conflicts.LineVisitor() {
-            @Override
-            public boolean visit(OrderedMap<Long, Target> line) {
-                Iterator<OrderedMap.Entry<Long, Target>> requests = line.iterator();
-                while (requests.hasNext() && ++steps <= STEPS_MAX) {
-                    if (!note(requests.next().key())) {
-                        break;
-                    }
-                }
-                return steps <= STEPS_MAX;
-            }
-
-            @Override
-            public boolean visitBelow(OrderedMap<Place, Target> line) {
-                Iterator<OrderedMap.Entry<Place, Target>> requests = line.iterator();
-                while (requests.hasNext() && ++steps <= STEPS_MAX) {
-                    if (!note(requests.next().key().arrival())) {
-                        break;
-                    }
-                }
-                return steps <= STEPS_MAX;
-            }
-
-            private boolean note(long arrival) {
+        LockTree.Visitor<Long, Target> visitor = (places, mode) -> {
+            Iterator<OrderedMap.Entry<Long, Target>> rest = places.iterator();
+            while (rest.hasNext() && budget.take(1)) {
+                long arrival = Queues.arrival(rest.next().key());
                 if (arrival >= request.arrival()) {
-                    return false;
+                    break;
                 }
-                WaitingRequest earlier = locks.waitingAt(arrival);
-                if (earlier != null && !earlier.owner().equals(request.owner())) {
+                if (!locks.byArrival(arrival).owner().equals(request.owner())) {
                     node.line.add(arrival);
                 }
-                return true;
             }
+            return !budget.isExceeded();
         };
         for (Target target : request.locks()) {
-            Conflicts.lines(locks.tree(request.namespace()), target, visitor);
+            if (budget.allows(locks.queues().count(request.namespace(), target, request.arrival()))) {
+                locks.queues().visitQueues(request.namespace(), target, visitor);
+            }
         }
     }
 
@@ -236,12 +213,12 @@ final class WaitSearch {
         Deque<Node> todo = new ArrayDeque<>();
         unsettled.stream().filter(this::waitsDirectly).forEach(todo::add);
         unsettled.clear();
-        while (!todo.isEmpty() && steps <= STEPS_MAX) {
+        while (!todo.isEmpty() && !budget.isExceeded()) {
             Node node = todo.remove();
             if (waiters.add(node.arrival())) {
                 todo.addAll(waitingForHeld.getOrDefault(node.request.owner(), List.of()));
                 todo.addAll(node.behind);
-                steps += todo.size();
+                budget.take(todo.size());
             }
         }
     }
@@ -252,14 +229,14 @@ final class WaitSearch {
             return true;
         }
         for (Owner owner : node.heldBy) {
-            steps++;
+            budget.take(1);
             WaitingRequest next = locks.waitingOf(owner);
             if (next != null && waiters.contains(next.arrival())) {
                 return true;
             }
         }
         for (long earlier : node.line) {
-            steps++;
+            budget.take(1);
             if (waiters.contains(earlier) || node(earlier).request.owner().equals(goal)) {
                 return true;
             }
@@ -271,9 +248,9 @@ final class WaitSearch {
     private Set<Long> waitersFor(Owner owner, long arrivedBefore) {
         Set<Long> found = new TreeSet<>();
         Deque<Node> todo = new ArrayDeque<>(waitingForHeld.getOrDefault(owner, List.of()));
-        while (!todo.isEmpty() && steps <= STEPS_MAX) {
+        while (!todo.isEmpty() && !budget.isExceeded()) {
             Node node = todo.remove();
-            steps++;
+            budget.take(1);
             if (found.add(node.arrival())) {
                 todo.addAll(waitingForHeld.getOrDefault(node.request.owner(), List.of()));
                 for (Node behind : node.behind) {

@@ -12,6 +12,10 @@ public final class Edit {
         closed = true;
     }
 
+    public boolean isOpen() {
+        return !closed;
+    }
+
     /** Throws if this edit is closed. Call it before any in-place change. */
     public void requireOpen() {
         if (closed) {

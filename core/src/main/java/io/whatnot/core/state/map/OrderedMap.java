@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,31 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         }
         int at = search(node, key);
         return rank + (at < 0 ? -at - 1 : at);
+    }
+
+    /** How many keys pass a test that is true up to some place in the order, and false from there on. */
+    public int rank(Predicate<? super K> isBefore) {
+        int rank = 0;
+        for (Node node = root; node != null; ) {
+            int low = node.leaf ? 0 : 1; // the first key of an inner node is not kept up to date
+            int high = node.count;
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (isBefore.test(key(node, middle))) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            if (node.leaf) {
+                return rank + low;
+            }
+            for (int i = 0; i < low - 1; i++) {
+                rank += node.child(i).weight;
+            }
+            node = node.child(low - 1);
+        }
+        return 0;
     }
 
     /** The first entry, or null. */

@@ -16,9 +16,9 @@ import io.whatnot.core.model.Transaction.Compare;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.rules.AccessRules;
-import io.whatnot.core.state.rules.Leases;
 import io.whatnot.core.state.rules.Viewer;
 import io.whatnot.core.state.rules.Views;
+import io.whatnot.core.state.rules.WaitCycles;
 import java.util.List;
 import java.util.Objects;
 
@@ -135,7 +135,8 @@ public final class Disclosure {
         return new Refused(
                 refused.code(),
                 "waiting for [" + cycle.get(0).request().target() + "] would cause a deadlock of " + deadlock.length()
-                        + " owners: " + Leases.inWords(visible) + "; the rest of the circle leads through locks that"
+                        + " owners: " + WaitCycles.inWords(visible)
+                        + "; the rest of the circle leads through locks that"
                         + " user " + viewer.user() + " may not read",
                 new Detail.Deadlock(deadlock.length(), visible));
     }

@@ -17,16 +17,18 @@ import io.whatnot.core.model.WaitOutcome;
 import io.whatnot.core.state.Deadline;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.Step;
-import io.whatnot.core.state.lock.Deadlocks;
+import io.whatnot.core.state.lock.Backlog;
+import io.whatnot.core.state.lock.Freed;
 import io.whatnot.core.state.lock.Grants;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Locks;
 import io.whatnot.core.state.lock.Owner;
+import io.whatnot.core.state.lock.UnboundedGrants;
 import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.session.Session;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,67 +55,18 @@ public final class Leases {
         return waiting == null ? null : queued(state, waiting);
     }
 
-    /**
-     * Breaks all existing deadlocks by failing the youngest request of each. A new request that would cause a deadlock
-     * is refused, so existing ones have other causes. For example, a lease was reclaimed for a waiting owner, the
-     * feature level had no deadlock detection, or deadlock breaking was switched off.
-     *
-     * <p>The requests that fail are those that would be refused if all requests arrived again in the same order. Below
-     * the level {@code NAMESPACE_SETTINGS}, the search starts at the youngest request and may fail more requests.
-     */
-    public static void cutDeadlocks(Step step) {
-        State state = step.state;
-        if (state.level() < FeatureLevel.DEADLOCK_BREAK) {
-            return;
-        }
-        if (state.level() >= FeatureLevel.NAMESPACE_SETTINGS) {
-            Deadlocks deadlocks = state.locks.deadlocks();
-            for (List<Locks.Wait> next = deadlocks.next(); !next.isEmpty(); next = deadlocks.next()) {
-                cut(step, next);
-            }
-            return;
-        }
-        for (List<Locks.Wait> deadlock = state.locks.youngestDeadlock();
-                !deadlock.isEmpty();
-                deadlock = state.locks.youngestDeadlock()) {
-            cut(step, deadlock);
-        }
-    }
-
-    private static void cut(Step step, List<Locks.Wait> deadlock) {
-        State state = step.state;
-        WaitingRequest youngest = deadlock.get(0).request();
-        grantAfter(step, fail(step, youngest, refuseDeadlock(state, youngest, deadlock)));
-    }
-
-    public static Refused refuseDeadlock(State state, WaitingRequest request, List<Locks.Wait> deadlock) {
-        List<Detail.Wait> shown = deadlock.stream()
-                .limit(Views.BLOCKERS_SHOWN)
-                .map(wait -> Views.wait(state, wait))
-                .toList();
-        return new Refused(
-                ErrorCode.DEADLOCK,
-                "waiting for " + request.targets() + " would cause a deadlock of " + deadlock.size() + " owners: "
-                        + inWords(shown),
-                new Detail.Deadlock(deadlock.size(), shown));
-    }
-
-    public static String inWords(List<Detail.Wait> waits) {
-        return waits.stream()
-                .map(wait -> wait.request().holder() + " wants "
-                        + wait.request().target() + " and waits for "
-                        + wait.held().holder() + ", who holds " + wait.held().target())
-                .collect(Collectors.joining("; "));
-    }
-
     /** Refuses the additional targets if the session would exceed its limit, or the state is full. */
     public static @Nullable Refused refuseToHoldMore(State state, long id, int targets) {
         Session session = state.sessions.require(id);
-        if (session.owned() + session.ends().size() + targets > state.settings.ownedMax()) {
+        boolean countsEphemerals = state.level() < FeatureLevel.FIFTEENTH;
+        int owned = countsEphemerals ? session.owned() : session.targets();
+        if (owned + session.ends().size() + targets > state.settings.ownedMax()) {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
-                    "session " + session.id() + " owns " + session.owned()
-                            + " locks, queued requests and ephemeral elements, and "
+                    "session " + session.id() + " owns " + owned
+                            + (countsEphemerals
+                                    ? " locks, queued requests and ephemeral elements, and "
+                                    : " locks and queued requests, and ")
                             + session.ends().size()
                             + " unacknowledged lease endings; its limit is " + state.settings.ownedMax()
                             + " in total (setting ownedMax)");
@@ -195,36 +148,78 @@ public final class Leases {
             state.noteLeaseTtl(lease.ttlMillis());
         }
         step.lock(lease, Change.LOCKED, Cause.REQUEST, actor(state, id.session()));
-        if (state.locks.isWaiting(owner)) {
-            cutDeadlocks(step);
-        }
         return lease;
     }
 
-    /** Grants waiting requests in order of arrival. Grants nothing during recovery. */
-    public static void grantAll(Step step, Grants grants) {
-        if (step.state.isRecovering()) {
+    /** Grants the freed targets to waiting requests. */
+    public static void grantAfter(Step step, List<Freed> freed) {
+        Locks locks = step.state.locks;
+        grant(step, () -> Grants.after(locks, freed), () -> new UnboundedGrants(locks, freed));
+    }
+
+    /** Grants the requests that may overtake because this one was queued. */
+    public static void grantAfter(Step step, WaitingRequest newcomer) {
+        Locks locks = step.state.locks;
+        grant(step, () -> Grants.after(locks, newcomer), () -> new UnboundedGrants(locks, newcomer));
+    }
+
+    /** Grants all requests that can be granted, after granting was suspended. */
+    public static void grantAll(Step step) {
+        Locks locks = step.state.locks;
+        grant(step, () -> Grants.of(locks, Backlog.GRANT_ALL, 0), () -> new UnboundedGrants(locks));
+    }
+
+    /** Grants in order of arrival, and leaves to the backlog what does not fit. Grants nothing during recovery. */
+    private static void grant(Step step, Supplier<Grants> bounded, Supplier<UnboundedGrants> unbounded) {
+        Locks locks = step.state.locks;
+        if (step.state.isRecovering() || locks.waitingCount() == 0) {
             return;
         }
+        if (locks.isBounded()) {
+            Grants grants = bounded.get();
+            if (grantWhatFits(step, grants, step.room()) != 0) {
+                grants.rest().forEach(locks.backlog()::add);
+            }
+            return;
+        }
+        UnboundedGrants grants = unbounded.get();
         for (WaitingRequest next = grants.next(); next != null; next = grants.next()) {
-            step.state.locks.withdraw(next);
-            step.state.removeDeadline(deadlineOf(next));
-            step.push(next.id(), grant(step, next));
-            step.waited(next.sinceMillis());
-            QueueEvents.waitEnded(step, next, WaitOutcome.GRANTED);
+            grantWaiting(step, next);
         }
     }
 
-    /** Grants the freed targets to waiting requests. */
-    public static void grantAfter(Step step, List<Grants.Freed> freed) {
-        if (step.state.locks.waitingCount() > 0) {
-            grantAll(step, step.state.locks.grantsAfter(freed));
+    /**
+     * Goes on with a pass until it has done so much work.
+     *
+     * @return the last arrival that it has checked if some of the pass is left, and otherwise 0
+     */
+    public static long grantWhatFits(Step step, Grants grants, int room) {
+        int until = step.work() + room;
+        long checked = 0;
+        for (WaitingRequest next = grants.next(); next != null; next = grants.next()) {
+            if (checked != 0 && step.work() >= until) {
+                return checked;
+            }
+            checked = next.arrival();
+            step.worked(next.targets());
+            if (grants.isGrantable(next)) {
+                grantWaiting(step, next);
+            }
         }
+        return 0;
+    }
+
+    static void grantWaiting(Step step, WaitingRequest request) {
+        step.state.locks.withdraw(request);
+        step.state.removeDeadline(deadlineOf(request));
+        step.push(request.id(), grant(step, request));
+        step.waited(request.sinceMillis());
+        QueueEvents.waitEnded(step, request, WaitOutcome.GRANTED);
     }
 
     /** Ends leases, notifies holders that did not release them, and grants the freed targets. */
     public static void endLeases(Step step, List<Lease> leases, Cause cause) {
-        List<Grants.Freed> freed = new ArrayList<>();
+        List<Freed> freed = new ArrayList<>();
         for (Lease lease : leases) {
             freed.addAll(endLease(step, lease, cause));
             if (cause != Cause.REQUEST) {
@@ -235,7 +230,7 @@ public final class Leases {
     }
 
     /** Ends a lease and returns the freed targets. Does not notify the holder. */
-    public static List<Grants.Freed> endLease(Step step, Lease lease, Cause cause) {
+    public static List<Freed> endLease(Step step, Lease lease, Cause cause) {
         State state = step.state;
         Actor actor = actor(state, lease.id().session());
         boolean elsewhere = state.locks.isWaiting(lease.owner());
@@ -248,7 +243,7 @@ public final class Leases {
         state.sessions.disown(lease.id(), lease.targets().size());
         step.lock(lease, Change.UNLOCKED, cause, actor);
         step.held(lease.sinceMillis());
-        return freed(state, lease.namespace(), lease.targets(), elsewhere);
+        return freed(state, lease.namespace(), lease.targets(), elsewhere, 0);
     }
 
     /** Notifies the holder that its lease has ended, and keeps that answer until the client acknowledges it. */
@@ -262,7 +257,7 @@ public final class Leases {
     }
 
     /** Removes a request from the queue and returns the targets it waited for. */
-    public static List<Grants.Freed> withdraw(Step step, WaitingRequest waiting, WaitOutcome outcome) {
+    public static List<Freed> withdraw(Step step, WaitingRequest waiting, WaitOutcome outcome) {
         State state = step.state;
         QueueEvents.waitEnded(step, waiting, outcome);
         boolean elsewhere = state.locks.isWaitedFor(waiting);
@@ -270,12 +265,13 @@ public final class Leases {
         state.removeDeadline(deadlineOf(waiting));
         state.noteActivity(waiting.namespace(), waiting.targets());
         state.sessions.disown(waiting.id(), waiting.targets().size());
-        return freed(state, waiting.namespace(), waiting.targets(), elsewhere);
+        step.worked(waiting.targets());
+        return freed(state, waiting.namespace(), waiting.targets(), elsewhere, waiting.arrival());
     }
 
     /** Removes a request from the queue and sends its client the reason. */
-    public static List<Grants.Freed> fail(Step step, WaitingRequest waiting, Refused why) {
-        List<Grants.Freed> freed = withdraw(step, waiting, QueueEvents.outcomeOf(why));
+    public static List<Freed> fail(Step step, WaitingRequest waiting, Refused why) {
+        List<Freed> freed = withdraw(step, waiting, QueueEvents.outcomeOf(why));
         step.state.sessions.noteEnd(waiting.id().session(), waiting.id().sequence(), why);
         step.push(waiting.id(), why);
         return freed;
@@ -286,6 +282,12 @@ public final class Leases {
         WaitingRequest waiting = step.state.locks.waiting(id);
         if (waiting == null) {
             throw new IllegalStateException("request " + id + " has a deadline but does not wait");
+        }
+        if (!step.state.locks.backlog().isEmpty()
+                && !step.state.isRecovering()
+                && !step.state.locks.mustWait(waiting)) {
+            grantWaiting(step, waiting); // its turn came in time
+            return;
         }
         Refused timeout = new Refused(
                 ErrorCode.LOCK_TIMEOUT,
@@ -303,13 +305,14 @@ public final class Leases {
         endLeases(step, List.of(lease), Cause.EXPIRED);
     }
 
-    private static List<Grants.Freed> freed(State state, String namespace, List<Target> targets, boolean elsewhere) {
+    private static List<Freed> freed(
+            State state, String namespace, List<Target> targets, boolean elsewhere, long after) {
         if (state.locks.waitingCount() == 0) {
             return List.of(); // no request waits
         }
-        List<Grants.Freed> freed = new ArrayList<>(targets.size());
+        List<Freed> freed = new ArrayList<>(targets.size());
         for (Target target : targets) {
-            freed.add(new Grants.Freed(namespace, target, elsewhere));
+            freed.add(new Freed(namespace, target, elsewhere, after));
         }
         return freed;
     }

@@ -66,8 +66,8 @@ public final class RecoveryRules {
             // LockGuard refuses a lease that is not held.
             return state.locks.lease(id) == null || isReclaimed(state, id) ? null : state.recoveringRefusal();
         }
-        boolean under = state.locks.leasesOf(Owner.of(request)).stream()
-                .anyMatch(lease -> isReclaimed(state, lease.id()) && lease.covers(namespace, target.shared()));
+        boolean under =
+                state.locks.isCovered(namespace, target.shared(), Owner.of(request), id -> isReclaimed(state, id));
         return under ? null : state.recoveringRefusal();
     }
 

@@ -156,6 +156,11 @@ public final class Session {
         return owned;
     }
 
+    /** The targets of its leases and waiting requests. */
+    public int targets() {
+        return owned - ephemerals.size();
+    }
+
     /** The estimated memory use in bytes, without leases, waiting requests and elements; the same on all nodes. */
     public long bytes() {
         return SESSION_BYTES + name().length() + answerBytes + endBytes;

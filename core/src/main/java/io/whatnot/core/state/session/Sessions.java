@@ -16,10 +16,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** All sessions, and the answers they were given. */
@@ -27,6 +29,10 @@ public final class Sessions {
     private final Edit edit;
     private OrderedMap<Long, Session> sessions;
     private OrderedMap<Secret, Long> bySecret;
+
+    /** The ephemeral elements that outlast their session for a few entries, by its id. */
+    private OrderedMap<Long, OrderedMap<Ephemeral, Boolean>> orphans = OrderedMap.empty();
+
     private long bytes;
     private boolean textsAreState = true;
     /** Caches the session that was changed last, because a command changes its session several times. */
@@ -44,6 +50,7 @@ public final class Sessions {
         this.edit = edit;
         this.sessions = from.sessions;
         this.bySecret = from.bySecret;
+        this.orphans = from.orphans;
         this.bytes = from.bytes;
         this.textsAreState = from.textsAreState;
     }
@@ -100,8 +107,11 @@ public final class Sessions {
         editable(id).actAs(role);
     }
 
-    /** Removes a session. */
+    /** Removes a session. The ephemeral elements that it still has become orphans. */
     public void remove(Session session) {
+        if (!session.ephemerals.isEmpty()) {
+            orphans = orphans.put(edit, session.id(), session.ephemerals);
+        }
         bytes -= require(session.id()).bytes();
         last = null;
         sessions = sessions.remove(edit, session.id());
@@ -346,17 +356,46 @@ public final class Sessions {
 
     /** Adds an ephemeral element to a session. */
     public void addEphemeral(long session, String namespace, AbsolutePath path) {
-        Session owner = editable(session);
         Ephemeral ephemeral = new Ephemeral(namespace, path);
+        if (get(session) == null) { // an image has it
+            changeOrphans(session, all -> all.put(edit, ephemeral, true));
+            return;
+        }
+        Session owner = editable(session);
         owner.owned += owner.ephemerals.containsKey(ephemeral) ? 0 : 1;
         owner.ephemerals = owner.ephemerals.put(edit, ephemeral, true);
     }
 
     /** Removes an ephemeral element from a session. */
     public void removeEphemeral(long session, String namespace, AbsolutePath path) {
+        Ephemeral ephemeral = new Ephemeral(namespace, path);
+        if (orphans.containsKey(session)) {
+            changeOrphans(session, all -> all.remove(edit, ephemeral));
+            return;
+        }
         Session owner = editable(session);
-        owner.ephemerals = owner.ephemerals.remove(edit, new Ephemeral(namespace, path));
+        owner.ephemerals = owner.ephemerals.remove(edit, ephemeral);
         owner.owned--;
+    }
+
+    private void changeOrphans(long session, UnaryOperator<OrderedMap<Ephemeral, Boolean>> change) {
+        orphans = orphans.update(edit, session, all -> {
+            OrderedMap<Ephemeral, Boolean> left = change.apply(all == null ? OrderedMap.empty() : all);
+            return left.isEmpty() ? null : left;
+        });
+    }
+
+    /** Gives up the orphans of the first session, whose deletion has failed because of a bug. */
+    public void forgetFirstOrphans() {
+        orphans = orphans.remove(edit, Objects.requireNonNull(orphans.first()).key());
+    }
+
+    /** The next ephemeral element to delete whose session has ended, or null. */
+    public @Nullable Ephemeral firstOrphan() {
+        OrderedMap.Entry<Long, OrderedMap<Ephemeral, Boolean>> first = orphans.first();
+        return first == null
+                ? null
+                : Objects.requireNonNull(first.value().first()).key();
     }
 
     /** The session with the given id, which must exist. */

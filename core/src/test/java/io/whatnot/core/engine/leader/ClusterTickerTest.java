@@ -16,7 +16,7 @@ class ClusterTickerTest {
     private final VirtualScheduler scheduler = new VirtualScheduler();
     private final ClusterClock clock = new ClusterClock(scheduler, 500, () -> false);
     private final ScriptedLog log = new ScriptedLog();
-    private final Proposer proposer = new Proposer(1, log, clock, scheduler);
+    private final Proposer proposer = new Proposer(1, log, clock, scheduler, request -> 0);
     private final TermLoop loop = new TermLoop(1, new SerialExecutor(Runnable::run), scheduler);
     private final ClusterTicker ticker = new ClusterTicker(loop, clock, proposer, NEVER);
 

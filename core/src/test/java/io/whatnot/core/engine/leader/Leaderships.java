@@ -29,6 +29,7 @@ public final class Leaderships {
                         machine,
                         log,
                         scheduler,
+                        Runnable::run,
                         storedTtl,
                         new AccessGate(),
                         new CacheHistory(machine.state()),

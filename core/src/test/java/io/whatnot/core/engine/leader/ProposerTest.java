@@ -18,6 +18,8 @@ import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.state.queries.WorkEstimate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,12 +35,12 @@ class ProposerTest {
     private final VirtualScheduler scheduler = new VirtualScheduler();
     private final ClusterClock clock = new ClusterClock(scheduler, 500, () -> false);
     private final ScriptedLog log = new ScriptedLog();
-    private Proposer proposer = new Proposer(1, log, clock, scheduler);
+    private Proposer proposer = new Proposer(1, log, clock, scheduler, request -> 0);
     private final Sinks sinks = new Sinks();
 
     private void lead(long term) {
         clock.start(1_000);
-        proposer = new Proposer(term, log, clock, scheduler);
+        proposer = new Proposer(term, log, clock, scheduler, request -> 0);
     }
 
     /** A request of a session; its bytes are a text, by which it is recognized in the log. */
@@ -87,6 +89,33 @@ class ProposerTest {
             assertThat(entry.term()).isEqualTo(3);
             assertThat(entry.texts()).containsExactly("a");
         });
+    }
+
+    @Test
+    void anEntryTakesFewRequestsThatAreMuchWork() {
+        clock.start(1_000);
+        proposer = new Proposer(1, log, clock, scheduler, request -> WorkEstimate.ENTRY_MAX / 2);
+        occupy();
+        List.of("a", "b", "c").forEach(this::submit);
+
+        apply();
+
+        assertThat(List.copyOf(log.underWay).get(1).texts()).containsExactly("a", "b");
+    }
+
+    @Test
+    void aLongCloseDoesNotGoBeforeAHeartbeat() {
+        clock.start(1_000);
+        proposer =
+                new Proposer(1, log, clock, scheduler, request -> request.session() == 1 ? WorkEstimate.ENTRY_MAX : 0);
+        occupy();
+        Request close = new Request(1, 1, 1, List.of(), "", new SessionCommand.Close());
+        proposer.submit(new DecodedRequest(ByteString.copyFromUtf8("close"), close), true, sinks.sink());
+        makeRoom("heartbeat");
+
+        apply();
+
+        assertThat(List.copyOf(log.underWay).get(1).texts()).containsExactly("heartbeat", "close");
     }
 
     /** A node that is the only voter leads a moment before its log takes entries. */
@@ -472,7 +501,7 @@ class ProposerTest {
                 }
             }
         };
-        Proposer concurrent = new Proposer(1, slow, clock, scheduler);
+        Proposer concurrent = new Proposer(1, slow, clock, scheduler, request -> 0);
         Thread applier = new Thread(() -> {
             while (applied.get() < threads * each) {
                 ScriptedLog.Appended next;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Few owners who hold and wait for much on few paths, so that who waits for whom matters all the time. */
 abstract class CrowdedLocks {
@@ -59,10 +60,14 @@ abstract class CrowdedLocks {
         this.targetsMax = 1 + random.nextInt(3);
         this.prefixPercent = random.nextInt(3) * 30;
         this.sharedPercent = random.nextInt(4) * 30;
+        if (random.nextBoolean()) {
+            locks.bound();
+        }
     }
 
     /** Somebody lets go of something, gives up waiting, or asks for more. */
     void step() {
+        beginEntry();
         int choice = random.nextInt(choices);
         if (choice < 3 && !held.isEmpty()) {
             release(List.copyOf(held.values()).get(random.nextInt(held.size())));
@@ -97,6 +102,10 @@ abstract class CrowdedLocks {
                 "");
     }
 
+    void beginEntry() {
+        locks.beginEntry();
+    }
+
     /** A request comes. */
     abstract void ask(WaitingRequest asked);
 
@@ -109,7 +118,7 @@ abstract class CrowdedLocks {
     void enqueue(WaitingRequest asked) {
         WaitingRequest arrived = locks.enqueue(asked);
         waiting.add(Claim.of(asked));
-        follow(locks.grantsAfter(arrived));
+        follow(() -> Grants.after(locks, arrived), () -> new UnboundedGrants(locks, arrived));
         settled();
     }
 
@@ -123,7 +132,7 @@ abstract class CrowdedLocks {
         boolean elsewhere = locks.isWaiting(claim.owner);
         locks.end(claim.lease());
         held.remove(claim.id);
-        follow(locks.grantsAfter(freed(claim, elsewhere)));
+        free(claim, elsewhere, 0);
         settled();
     }
 
@@ -138,28 +147,43 @@ abstract class CrowdedLocks {
         boolean elsewhere = locks.isWaitedFor(request);
         locks.withdraw(request);
         waiting.remove(claim);
-        follow(locks.grantsAfter(freed(claim, elsewhere)));
+        free(claim, elsewhere, request.arrival());
     }
 
     WaitingRequest waitingRequest(Claim claim) {
         return Objects.requireNonNull(locks.waiting(claim.id), () -> claim + " does not wait");
     }
 
-    private static List<Grants.Freed> freed(Claim claim, boolean elsewhere) {
-        return claim.targets.stream()
-                .map(target -> new Grants.Freed(claim.namespace, target, elsewhere))
+    private void free(Claim claim, boolean elsewhere, long after) {
+        List<Freed> freed = claim.targets.stream()
+                .map(target -> new Freed(claim.namespace, target, elsewhere, after))
                 .toList();
+        follow(() -> Grants.after(locks, freed), () -> new UnboundedGrants(locks, freed));
     }
 
-    private void follow(Grants grants) {
-        for (WaitingRequest granted = grants.next(); granted != null; granted = grants.next()) {
-            Claim claim = Claim.of(granted);
-            steps.add("    next: " + claim);
-            granting(claim);
-            locks.withdraw(granted);
-            waiting.remove(claim);
-            grant(claim);
+    private void follow(Supplier<Grants> bounded, Supplier<UnboundedGrants> unbounded) {
+        if (locks.isBounded()) {
+            Grants grants = bounded.get();
+            for (WaitingRequest next = grants.next(); next != null; next = grants.next()) {
+                if (grants.isGrantable(next)) {
+                    grantWaiting(next);
+                }
+            }
+        } else {
+            UnboundedGrants grants = unbounded.get();
+            for (WaitingRequest next = grants.next(); next != null; next = grants.next()) {
+                grantWaiting(next);
+            }
         }
+    }
+
+    void grantWaiting(WaitingRequest granted) {
+        Claim claim = Claim.of(granted);
+        steps.add("    next: " + claim);
+        granting(claim);
+        locks.withdraw(granted);
+        waiting.remove(claim);
+        grant(claim);
     }
 
     WaitGraph graph() {

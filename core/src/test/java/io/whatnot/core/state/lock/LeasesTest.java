@@ -9,11 +9,13 @@ import static io.whatnot.core.state.Answers.refused;
 import static io.whatnot.core.state.Answers.renewed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Token;
 import io.whatnot.core.model.WatchEvent;
@@ -88,7 +90,10 @@ class LeasesTest {
         bob.cancel(waits);
         ann.release(held);
         assertThat(machine.events()).containsExactly("UNLOCKED /a/b/c by ann");
-        assertThat(machine.state().locks().tree("n")).isNull();
+        for (Mode mode : Mode.values()) {
+            assertThat(machine.state().locks().holders().tree.node("n", mode, AbsolutePath.ROOT))
+                    .isNull();
+        }
     }
 
     @Test

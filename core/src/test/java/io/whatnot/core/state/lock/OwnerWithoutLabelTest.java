@@ -21,15 +21,12 @@ final class OwnerWithoutLabelTest {
     }
 
     @Test
-    void itHoldsItsLeaseUntilTheLeaseEnds() {
+    void itsLeaseStopsOthersUntilItEnds() {
         Lease lease = grant(single);
-        assertThat(locks.leasesOf(single)).containsExactly(lease);
-        assertThat(locks.holdsSomething(single)).isTrue();
+        assertThat(locks.isHeldAgainst("shop", lease.targets(), Owner.NOBODY)).isTrue();
 
         locks.end(lease);
-
-        assertThat(locks.leasesOf(single)).isEmpty();
-        assertThat(locks.holdsSomething(single)).isFalse();
+        assertThat(locks.isHeldAgainst("shop", lease.targets(), Owner.NOBODY)).isFalse();
     }
 
     @Test
@@ -43,8 +40,8 @@ final class OwnerWithoutLabelTest {
 
     @Test
     void itDoesNotHoldTheLeaseOfAnOwnerWithALabel() {
-        grant(new Owner(1, "worker", 0));
+        Lease lease = grant(new Owner(1, "worker", 0));
 
-        assertThat(locks.leasesOf(single)).isEmpty();
+        assertThat(locks.isHeldAgainst("shop", lease.targets(), single)).isTrue();
     }
 }

@@ -78,11 +78,12 @@ class WaitSearchTest {
         void check() {
             WaitGraph graph = graph();
             for (Claim claim : waiting) {
+                locks.beginEntry();
                 WaitingRequest request = waitingRequest(claim);
                 for (int i = 0; i < owners; i++) {
                     Owner goal = new Owner(1, "owner" + i, 0);
                     if (!goal.equals(claim.owner())) {
-                        assertThat(new WaitSearch(locks, newcomer(goal)).waits(request))
+                        assertThat(new WaitSearch(locks, newcomer(goal), new SearchBudget(locks)).waits(request))
                                 .as("%s waits for %s", claim, goal)
                                 .isEqualTo(graph.waitsFor(claim, goal));
                     }

@@ -213,6 +213,8 @@ final class Metrics implements AutoCloseable {
                 "Time from creating a log entry as leader to applying it",
                 requests.commits()));
         all.add(histogram(
+                "whatnot_apply_seconds", "Time that this node took to apply a log entry", requests.applies()));
+        all.add(histogram(
                 "whatnot_lease_wait_seconds",
                 "Time for which requests for locks and claims waited until this node granted them as leader",
                 requests.waits()));

@@ -290,6 +290,7 @@ final class HttpClusterTest {
 
         assertThat(all)
                 .containsPattern("whatnot_requests_total\\{command=\"element_put\",outcome=\"done\"\\} [1-9]")
+                .containsPattern("whatnot_apply_seconds_count [1-9]")
                 .containsPattern("whatnot_commit_seconds_bucket\\{le=\"\\+Inf\"\\} [1-9]")
                 .containsPattern("whatnot_lease_wait_seconds_sum (0\\.)?[1-9]")
                 .containsPattern("whatnot_lease_hold_seconds_sum (0\\.)?[1-9]")
