@@ -9,7 +9,10 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.PathException;
 import io.whatnot.core.model.Value;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +58,33 @@ final class KeptElementTest {
             assertThat(awaitText("a").ephemeralSession()).isNotEqualTo(session);
             assertThat(kept).isNotNull();
         }
+    }
+
+    @Test
+    void moreElementsThanWatchesAndLocksAreKeptAndComeBack() throws Exception {
+        int count = 12_000;
+        List<CompletableFuture<KeptElement>> kept = IntStream.range(0, count)
+                .mapToObj(i -> ns.keepAsync("/many/" + i, Value.of("v")))
+                .toList();
+        CompletableFuture.allOf(kept.toArray(CompletableFuture[]::new)).get();
+        ns.lease("/other").acquire().close();
+        try (WatchSubscription watch = ns.watch("/other").start((at, events) -> {})) {
+            watch.started().get();
+        }
+
+        ns.delete("/many/11999");
+        await().until(() -> ns.exists("/many/11999"));
+
+        long session = ns.get("/many/0").orElseThrow().ephemeralSession();
+        whatnot.admin().endSession(session);
+        await().atMost(Duration.ofSeconds(40))
+                .untilAsserted(() -> assertThat(ns.children("/many").stream()
+                                .filter(element -> element.ephemeralSession() != session)
+                                .count())
+                        .isEqualTo(count));
+
+        kept.get(count - 1).get().closeAsync().get();
+        assertThat(ns.exists("/many/11999")).isFalse();
     }
 
     @Test

@@ -85,6 +85,29 @@ final class RecipeRecoveryTest {
     }
 
     @Test
+    void anElementOnTheSharedWatchComesBackAfterAGapWithoutTheWholeState() {
+        for (int i = 0; i < 100; i++) {
+            ns.keepAsync("/others/" + i, Value.of("a"));
+            node.watch().state(cluster.state().revision());
+        }
+        CompletableFuture<KeptElement> kept = ns.keepAsync(PATH, Value.of("a"));
+        FakeWatch shared = node.watches().get(100);
+        FakeWatch own = node.watches().get(101);
+        own.state(cluster.state().revision());
+        cluster.await(kept);
+        assertThat(own.isOver()).isTrue();
+
+        cluster.await(ns.deleteAsync(PATH, Put.with()));
+        shared.ended(ErrorCode.COMPACTED);
+        pass(2);
+        assertThat(node.watch().start().getPath()).isEqualTo("/");
+        assertThat(node.watch().start().getInitialState()).isFalse();
+
+        assertThat(text()).contains("a");
+        assertThat(problem()).isEmpty();
+    }
+
+    @Test
     void aPutThatKeepsFailingIsReportedUntilItSucceeds() {
         KeptElement kept = cluster.await(startKeeping());
         node.every(FakeCall.of(ElementCommand.Put.class), FakeCall.refused(ErrorCode.PERMISSION_DENIED));

@@ -505,7 +505,7 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
 
     @Override
     public CompletableFuture<KeptElement> keepAsync(String path, Value value) {
-        return PutAgain.start(context, this, path, value, requests::session);
+        return PutAgain.start(recipes, this, path, value, requests::session);
     }
 
     // ---- watches

@@ -9,6 +9,7 @@ import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.ClientLock;
 import io.whatnot.client.internal.callback.ClientFuture;
 import io.whatnot.client.internal.watch.ClosableListener;
+import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Result;
@@ -26,7 +27,8 @@ import org.slf4j.Logger;
 /**
  * Puts an ephemeral element, and puts it again whenever a watch reports its deletion or missed events. This covers
  * ended sessions, deletion by other clients, and a cluster that lost its state or was created anew. After the first put
- * it never gives up: it repeats a put that fails, and replaces a watch that ends. Guarded by the client lock.
+ * it never gives up: it repeats a put that fails, and replaces a watch that ends. Many elements share their
+ * watch: see {@link KeptWatches}. Guarded by the client lock.
  */
 public final class PutAgain implements KeptElement {
     /** One put is in flight at a time, so that the latest value wins. */
@@ -40,11 +42,13 @@ public final class PutAgain implements KeptElement {
         CLOSED
     }
 
+    final Namespace namespace;
+    final AbsolutePath path;
+
     private final ClientContext context;
     private final ClientLock lock;
     private final Logger log;
-    private final Namespace namespace;
-    private final String path;
+    private final KeptWatches sharing;
     private final String description;
     private final Retries puts;
     private final Retries watches;
@@ -59,12 +63,13 @@ public final class PutAgain implements KeptElement {
     /** Completes with the next put that is sent. */
     private CompletableFuture<Void> nextPut = new CompletableFuture<>();
 
-    private PutAgain(ClientContext context, Namespace namespace, String path, Value value, LongSupplier session) {
-        this.context = context;
+    private PutAgain(RecipeContext recipes, Namespace namespace, String path, Value value, LongSupplier session) {
+        this.context = recipes.client;
+        this.sharing = recipes.keptWatches;
         this.lock = context.lock();
         this.log = context.logger(PutAgain.class);
         this.namespace = namespace;
-        this.path = path;
+        this.path = AbsolutePath.parse(path);
         this.value = Objects.requireNonNull(value, "value must not be null");
         this.description = "the kept element " + path + " in " + namespace.name();
         this.puts = new Retries(context, log, description, this::put);
@@ -79,24 +84,38 @@ public final class PutAgain implements KeptElement {
      * @param session gives the id of the client's session, under the lock
      */
     public static CompletableFuture<KeptElement> start(
-            ClientContext context, Namespace namespace, String path, Value value, LongSupplier session) {
-        PutAgain kept = context.lock().get(() -> new PutAgain(context, namespace, path, value, session));
-        context.lock().get(kept::watch).started().whenComplete((at, failure) -> {
-            if (failure != null) {
-                context.lock().run(() -> kept.failToStart(failure));
-            }
-        });
+            RecipeContext recipes, Namespace namespace, String path, Value value, LongSupplier session) {
+        ClientContext context = recipes.client;
+        PutAgain kept = context.lock().get(() -> new PutAgain(recipes, namespace, path, value, session));
+        context.lock().run(() -> recipes.keptWatches.add(kept));
         return ClientFuture.of(kept.started, context.callbacks(), kept::close, unused -> kept.close());
     }
 
-    private void failToStart(Throwable why) {
+    void begin() {
+        watch().started()
+                .whenComplete((at, failure) -> lock.run(() -> {
+                    // The first put may close a watch whose start is not yet announced.
+                    if (failure != null && !hasStarted) {
+                        failToStart(failure);
+                    }
+                }));
+    }
+
+    /** A shared watch has seen the element's deletion, or has missed events. */
+    void mayBeGone() {
+        if (hasStarted || state != State.IDLE) {
+            put();
+        }
+    }
+
+    void failToStart(Throwable why) {
         close();
         lock.later(() -> started.completeExceptionally(why));
     }
 
     private WatchSubscription watch() {
         watch = namespace
-                .watch(path)
+                .watch(path.toString())
                 .changes(Change.DELETED, Change.PRUNED)
                 .initialState()
                 .start(new ClosableListener() {
@@ -168,8 +187,8 @@ public final class PutAgain implements KeptElement {
                 CompletableFuture<Void> confirmed = nextPut;
                 nextPut = new CompletableFuture<>();
                 CompletableFuture.completedFuture(value) // turns an exception of putAsync into a failed put
-                        .thenCompose(sent ->
-                                namespace.putAsync(path, sent, Put.with().ephemeral()))
+                        .thenCompose(sent -> namespace.putAsync(
+                                path.toString(), sent, Put.with().ephemeral()))
                         .whenComplete((result, failure) -> lock.run(() -> answered(confirmed, result, cause(failure))));
             }
             case PUTTING -> state = State.OUTDATED;
@@ -186,6 +205,10 @@ public final class PutAgain implements KeptElement {
         if (state == State.CLOSED) {
             deletion.start();
         } else if (failure == null) {
+            if (!hasStarted && !sharing.keepsOwnWatch(this)) {
+                watches.stop();
+                closeWatch();
+            }
             hasStarted = true;
             puts.succeeded();
             lock.later(() -> started.complete(this));
@@ -215,6 +238,7 @@ public final class PutAgain implements KeptElement {
             puts.stop();
             watches.stop();
             closeWatch();
+            sharing.remove(this);
             CompletableFuture<Void> unsent = nextPut;
             lock.later(() -> unsent.completeExceptionally(
                     new IllegalStateException(description + " is closed; call keep to put it again")));

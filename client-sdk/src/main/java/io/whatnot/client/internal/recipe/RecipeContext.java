@@ -16,9 +16,12 @@ public final class RecipeContext {
     /** The rate limits that have callers. Guarded by the client lock. */
     final Map<GrantedPermits.Key, PermitQueue> permitQueues = new HashMap<>();
 
+    final KeptWatches keptWatches;
+
     public RecipeContext(ClientContext client, Executor threads, InstantSource wallClock) {
         this.client = client;
         this.threads = threads;
         this.wallClock = wallClock;
+        this.keptWatches = new KeptWatches(client);
     }
 }

@@ -119,6 +119,9 @@ final class ClientSubscription {
     /** Asks a node to start the watch, if it is waiting. {@code seen} is the newest revision that the client has seen. */
     void ask(WatchConnection node, long seen) {
         if (phase == Phase.WAITING) {
+            if (position instanceof NeedsState && sink.skipsGap()) {
+                position = new Position.Now();
+            }
             long room = CREDIT_BYTES - outstandingBytes;
             long id = node.start(this, position.start(spec, seen).setCredit(Math.max(0, room)));
             attempt = new Attempt(node, id, Math.min(0, room));

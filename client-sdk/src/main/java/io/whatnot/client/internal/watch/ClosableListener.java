@@ -15,6 +15,11 @@ public interface ClosableListener extends WatchListener {
         return null;
     }
 
+    /** If false, a watch that has missed events goes on at once after {@link #resynced}, without the state. */
+    default boolean needsStateAfterGap() {
+        return true;
+    }
+
     /**
      * The client has moved to a new cluster. Called under the client's lock, before any answer of that cluster is read.
      *

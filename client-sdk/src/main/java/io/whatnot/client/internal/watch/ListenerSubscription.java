@@ -121,6 +121,15 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
     }
 
     @Override
+    public boolean skipsGap() {
+        if (listener instanceof ClosableListener internal && !internal.needsStateAfterGap()) {
+            mailbox.post(() -> mailbox.call(() -> listener.resynced(mailbox.position(), mailbox.position())));
+            return true;
+        }
+        return false;
+    }
+
+    @Override
     public void onEnded(WhatnotException why) {
         mailbox.post(() -> {
             started.completeExceptionally(why);

@@ -19,6 +19,11 @@ interface WatchSink {
     /** Revisions begin anew, and may be lower. A watch that has passed anything on continues with the state. */
     void onNewCluster();
 
+    /** Events were lost. Returns true if the watch is to go on at the node's revision, without the state. */
+    default boolean skipsGap() {
+        return false;
+    }
+
     void onEnded(WhatnotException why);
 
     void onClientClosed();
