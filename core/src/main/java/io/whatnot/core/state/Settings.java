@@ -10,7 +10,7 @@ import java.util.Map;
  * @param elementsMax registered elements in a namespace
  * @param valueBytesMax bytes of a value
  * @param sessionsMax sessions
- * @param ownedMax per session: targets of leases and waiting requests, ephemeral elements, and unacknowledged endings
+ * @param ownedMax per session: targets of leases and waiting requests, and unacknowledged endings; it also bounds the ephemeral elements
  * @param waitersMax requests that wait at a path
  * @param answersMax answers kept for a session
  * @param answerBytesMax estimated bytes of the answers kept for a session

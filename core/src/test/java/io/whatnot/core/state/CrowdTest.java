@@ -71,11 +71,16 @@ class CrowdTest {
         return image.toByteArray();
     }
 
+    private void resolve(List<? extends Command> found) {
+        assertThat(found).isNotEmpty();
+        found.forEach(this::resolve);
+    }
+
     private void resolve(Command found) {
         machine.send(new Request(0, 0, 0, List.of(), "", found));
     }
 
-    private Command search() {
+    private List<? extends Command> search() {
         return CycleSearch.search(machine.state().locks());
     }
 
@@ -238,7 +243,7 @@ class CrowdTest {
 
         queued(bob.lock(element("/data/out")));
 
-        assertThat(search()).isNull();
+        assertThat(search()).isEmpty();
     }
 
     @Test
@@ -251,7 +256,7 @@ class CrowdTest {
         resolve(search());
 
         assertThat(bob.holds(worker)).isTrue();
-        assertThat(search()).isNull();
+        assertThat(search()).isEmpty();
     }
 
     @Test
@@ -289,13 +294,13 @@ class CrowdTest {
             assertThat(push.id()).isEqualTo(youngest);
             assertThat(refused(ErrorCode.DEADLOCK, push.result()).message()).contains("1500 owners");
         });
-        assertThat(search()).isNull();
+        assertThat(search()).isEmpty();
     }
 
     @Test
     void aDeadlockThatHasEndedSinceTheSearchFailsNobody() {
         LeaseId youngest = ring(MORE_THAN_A_SEARCH);
-        Command found = search();
+        List<? extends Command> found = search();
         crowd.release(new LeaseId(crowd.session(), 300));
 
         resolve(found);
@@ -308,10 +313,10 @@ class CrowdTest {
         ann.createNamespace();
         ann.deadlockBreak(false);
         ring(MORE_THAN_A_SEARCH);
-        assertThat(search()).isNull();
+        assertThat(search()).isEmpty();
 
         ann.deadlockBreak(true);
-        assertThat(search()).isNotNull();
+        assertThat(search()).isNotEmpty();
     }
 
     @Test
@@ -323,9 +328,8 @@ class CrowdTest {
                 MORE_THAN_A_SEARCH,
                 i -> queued(crowd.as("o" + i).lock(element("/a"))).id());
 
-        for (int i = 0; i < 2; i++) { // a command names 1,000 requests, and each of these cycles has two
-            resolve(search());
-        }
+        assertThat(search()).hasSize(2); // a command names 1,000 requests, and each of these cycles has two
+        resolve(search());
 
         assertThat(upgrades.stream().filter(crowd::waitsWith)).containsExactly(upgrades.get(0));
     }

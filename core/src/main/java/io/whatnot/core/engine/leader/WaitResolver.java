@@ -5,6 +5,7 @@ import io.whatnot.core.model.Request;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.lock.CycleSearch;
 import io.whatnot.core.state.lock.Locks;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -60,19 +61,24 @@ final class WaitResolver {
     private void search() {
         long start = loop.nanoTime();
         Locks locks = node.state().locks();
-        ClusterCommand.ResolveWaits found = null;
+        List<ClusterCommand.ResolveWaits> found = List.of();
         try {
             found = CycleSearch.search(locks);
         } catch (RuntimeException bug) {
             LOG.error("the search for deadlocks has failed; it is repeated when the locks change", bug);
         }
         long pauseMillis = Math.max(PAUSE_MILLIS_MIN, PAUSE_FACTOR * (loop.nanoTime() - start) / 1_000_000);
-        clear = found == null ? locks : null;
-        if (found == null) {
-            loop.schedule(pauseMillis, this::start);
+        clear = found.isEmpty() ? locks : null;
+        append(found.iterator(), pauseMillis);
+    }
+
+    /** One command at a time, so that the requests of clients pass in between. */
+    private void append(Iterator<ClusterCommand.ResolveWaits> commands, long pauseMillis) {
+        if (commands.hasNext()) {
+            Request request = new Request(0, 0, 0, List.of(), "", commands.next());
+            proposer.submit(DecodedRequest.of(request), true, answer -> loop.run(() -> append(commands, pauseMillis)));
         } else {
-            Request request = new Request(0, 0, 0, List.of(), "", found);
-            proposer.submit(DecodedRequest.of(request), true, answer -> loop.schedule(pauseMillis, this::start));
+            loop.schedule(pauseMillis, this::start);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.whatnot.core.state.lock;
 
-import io.whatnot.core.model.ClusterCommand;
+import io.whatnot.core.model.ClusterCommand.ResolveWaits;
 import io.whatnot.core.model.ClusterCommand.ResolveWaits.Cycle;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.map.OrderedMap;
@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Searches the whole wait-for graph of a published state. It finds the deadlocks, and the requests that may overtake, for which a
@@ -48,24 +49,35 @@ public final class CycleSearch {
         }
     }
 
-    /** The command that resolves some of what it finds, or null if there is nothing. Search again after that command. */
-    public static ClusterCommand.@Nullable ResolveWaits search(Locks locks) {
+    /** The commands that resolve what it finds, each small enough for an entry. Unless there is none, search again after them. */
+    public static List<ResolveWaits> search(Locks locks) {
         for (OrderedMap.Entry<Long, Boolean> each : locks.holdAndWait()) {
             WaitingRequest request = locks.byArrival(each.key());
             if (request.isClaim() || locks.isPerhapsWaitedFor(request.owner())) { // every cycle has such a request
                 return new CycleSearch(locks).search();
             }
         }
-        return null;
+        return List.of();
     }
 
-    private ClusterCommand.@Nullable ResolveWaits search() {
+    private List<ResolveWaits> search() {
         addEdgesToHolders();
         List<Cycle> deadlocks = deadlocks();
-        List<Long> overtakers = deadlocks.isEmpty() ? overtakers() : List.of();
-        return deadlocks.isEmpty() && overtakers.isEmpty()
-                ? null
-                : new ClusterCommand.ResolveWaits(deadlocks, overtakers);
+        return deadlocks.isEmpty()
+                ? commands(overtakers(), arrival -> 1, part -> new ResolveWaits(List.of(), part))
+                : commands(deadlocks, cycle -> cycle.requests().size(), part -> new ResolveWaits(part, List.of()));
+    }
+
+    private static <T> List<ResolveWaits> commands(
+            List<T> found, ToIntFunction<T> requests, Function<List<T>, ResolveWaits> command) {
+        List<ResolveWaits> commands = new ArrayList<>();
+        for (int from = 0, to = 0; from < found.size(); from = to) {
+            for (int named = 0; to < found.size() && named < ResolveWaits.REQUESTS_MAX; to++) {
+                named += requests.applyAsInt(found.get(to));
+            }
+            commands.add(command.apply(found.subList(from, to)));
+        }
+        return commands;
     }
 
     private void addEdgesToHolders() {
@@ -116,7 +128,7 @@ public final class CycleSearch {
         int[] fromRoot = graph.shortestPaths(roots.values(), component);
         int[] toRoot = graph.reversed().shortestPaths(roots.values(), component);
         List<Cycle> found = new ArrayList<>();
-        int room = ClusterCommand.ResolveWaits.REQUESTS_MAX;
+        int room = 4 * requests.size(); // cycles can overlap, and all of them together could take quadratic time
         BitSet skipped = new BitSet();
         for (int node = requests.size() - 1; node >= 0 && room > 0; node--) {
             WaitingRequest request = requests.get(node);
@@ -161,7 +173,7 @@ public final class CycleSearch {
         int youngest = cycle.indexOf(Collections.max(cycle));
         return new Cycle(
                 cycle.size(),
-                IntStream.range(0, Math.min(cycle.size(), ClusterCommand.ResolveWaits.REQUESTS_MAX))
+                IntStream.range(0, Math.min(cycle.size(), ResolveWaits.REQUESTS_MAX))
                         .mapToObj(i -> requests.get(cycle.get((youngest + i) % cycle.size()))
                                 .arrival())
                         .toList());
@@ -196,7 +208,6 @@ public final class CycleSearch {
         return waitedFor.stream()
                 .mapToObj(requests::get)
                 .filter(this::isGrantableOrUndecided)
-                .limit(ClusterCommand.ResolveWaits.REQUESTS_MAX)
                 .map(WaitingRequest::arrival)
                 .toList();
     }

@@ -1,8 +1,13 @@
 /**
  * Locks: leases, waiting requests, their conflicts, and the order of grants.
  *
- * <p>The lock tree is separate from the element tree, so an unregistered path can be locked. A lock node exists exactly
- * as long as there is a lock or waiting request at or below it.
+ * <p>Locks are separate from the element tree, so an unregistered path can be locked. {@code Holders} and {@code Queues}
+ * keep the held and the wanted targets in trees by path, and {@code Holdings} keeps the held ones by owner. So a conflict
+ * is found in O(depth) looks, however many locks there are.
+ *
+ * <p>After a change, {@code Grants} goes through the queues that it has freed. What does not fit into the entry waits in the
+ * {@code Backlog}. Deadlocks and overtaking need a search of the wait-for graph. A command searches within its {@code
+ * SearchBudget}, and the leader's {@code CycleSearch} finds the rest.
  *
  * <p>Semaphore pools are here too. A claim on a pool is a lease and waits like one. A pool of size 1 is exclusive like
  * a lock.

@@ -75,14 +75,12 @@ final class Leader {
 
     /** Returns whether it has found something. */
     boolean searchForCycles() {
-        Command[] found = new Command[1];
-        longestSearch =
-                Math.max(longestSearch, StepCount.of(() -> found[0] = CycleSearch.search(state().locks()), STEPS_MAX));
-        if (found[0] != null) {
-            searches++;
-            answer(new Request(0, 0, 0, List.of(), "", found[0]));
-        }
-        return found[0] != null;
+        List<Command> found = new ArrayList<>();
+        longestSearch = Math.max(
+                longestSearch, StepCount.of(() -> found.addAll(CycleSearch.search(state().locks())), STEPS_MAX));
+        searches += found.isEmpty() ? 0 : 1;
+        found.forEach(command -> answer(new Request(0, 0, 0, List.of(), "", command)));
+        return !found.isEmpty();
     }
 
     private Applied apply(List<Request> requests) {

@@ -94,7 +94,8 @@ class CycleSearchTest {
         void settled() {}
 
         void resolve() {
-            for (var found = CycleSearch.search(locks); found != null; found = CycleSearch.search(locks)) {
+            for (var all = CycleSearch.search(locks); !all.isEmpty(); all = CycleSearch.search(locks)) {
+                var found = all.get(0);
                 steps.add(found);
                 if (found.deadlocks().isEmpty()) {
                     grantWaiting(locks.waitingAt(found.overtakers().get(0)));
