@@ -1,0 +1,5 @@
+/** Measures what crowds of waiting requests cost a bystander: {@code scripts/compare --crowds}. */
+@NullMarked
+package io.whatnot.compare.crowds;
+
+import org.jspecify.annotations.NullMarked;
