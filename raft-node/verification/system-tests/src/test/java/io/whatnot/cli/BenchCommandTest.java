@@ -70,12 +70,12 @@ final class BenchCommandTest {
 
     @Test
     void theWorkersOfAContendedPathGetTheLockInTurn() {
-        Ran ran = run("bench", "contended", "--workers", "5", "--warm-up", "1", "--seconds", "1");
+        Ran ran = run("bench", "contended", "--workers", "16", "--warm-up", "1", "--seconds", "2");
         String[] least = rows(ran).get(0)[12].split("-", -1);
         assertThat(Long.parseLong(least[0])).isPositive();
         // In turn they differ by one, and by one more where a turn began before the time that counts or ended after it.
-        // A worker whose
-        // thread has to wait for a processor comes late, and misses a turn.
+        // A worker whose thread waits for a processor during a whole round misses a turn. Many workers make a round
+        // long.
         long most = Long.parseLong(least[1]);
         assertThat(most - Long.parseLong(least[0])).isLessThanOrEqualTo(2 + most / 10);
     }
