@@ -383,7 +383,8 @@ public interface Namespace {
 
     /**
      * Registers an ephemeral element, and keeps it as long as this client runs, even if the client needs a new session. Use it to
-     * register an instance of a service, for example. Waits until the element exists.
+     * register an instance of a service, for example. Waits until the element exists. With the default settings, a client can keep
+     * 200,000 elements. If it keeps more than 100, it watches all deletions in their namespaces.
      *
      * @throws WhatnotException if the element can't be put; then nothing is kept
      * @throws InterruptedException if interrupted; then nothing is kept

@@ -77,7 +77,10 @@ public interface NamespaceManager extends AutoCloseable {
     /** Creates a namespace; NAMESPACE_EXISTS if it exists. */
     void createNamespace(String name) throws InterruptedException;
 
-    /** Deletes a namespace with everything in it, in several steps if necessary; LOCKED while other clients hold locks in it. */
+    /**
+     * Deletes a namespace with everything in it, in several steps if necessary. It is refused with LOCKED while other clients hold
+     * locks in it, and with RESOURCE_EXHAUSTED while more than 10,000 targets are held or wanted there.
+     */
     void dropNamespace(String name) throws InterruptedException;
 
     /** Whether the cluster serves this client. The first call opens the session, and reports that there is none yet. */
