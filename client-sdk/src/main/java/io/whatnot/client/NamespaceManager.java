@@ -79,7 +79,7 @@ public interface NamespaceManager extends AutoCloseable {
 
     /**
      * Deletes a namespace with everything in it, in several steps if necessary. It is refused with LOCKED while other clients hold
-     * locks in it, and with RESOURCE_EXHAUSTED while more than 10,000 targets are held or wanted there.
+     * locks in it, and with TOO_MANY_WAITERS while more than 10,000 targets are held or wanted there.
      */
     void dropNamespace(String name) throws InterruptedException;
 

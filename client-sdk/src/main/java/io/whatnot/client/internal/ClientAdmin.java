@@ -37,7 +37,7 @@ final class ClientAdmin implements Admin {
     /** The maximum number of attempts to clear a large namespace that clients are still using. */
     private static final int CLEARINGS_MAX = 20;
 
-    /** The pages of waiting requests that one such attempt revokes. */
+    /** The pages of leases and waiting requests that one such attempt revokes. */
     private static final int PAGES_MAX = 100;
 
     private final NamespaceManager whatnot;
@@ -98,8 +98,13 @@ final class ClientAdmin implements Admin {
     /** Revokes the held leases, and the waiting requests if they are many. Then deletes as many elements as possible. */
     private void clear(Namespace namespace) throws InterruptedException {
         Result.Locks locks = namespace.locks("/", Scope.PREFIX);
-        for (int page = 0; page < PAGES_MAX && locks.more() && !locks.waiting().isEmpty(); page++) {
-            revokeAll(locks.waiting().stream().map(Result.Waiting::request).toList());
+        for (int page = 0; page < PAGES_MAX && locks.more(); page++) {
+            revokeAll(
+                    locks.waiting().isEmpty()
+                            ? locks.held()
+                            : locks.waiting().stream()
+                                    .map(Result.Waiting::request)
+                                    .toList());
             locks = namespace.locks("/", Scope.PREFIX);
         }
         revokeAll(locks.held());

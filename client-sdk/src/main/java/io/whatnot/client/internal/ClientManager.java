@@ -10,6 +10,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
 import io.whatnot.client.Readiness;
+import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.ClientLock;
 import io.whatnot.client.internal.base.ClientOptions;
@@ -32,6 +33,7 @@ import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.client.internal.watch.WatchStream;
 import io.whatnot.client.internal.wire.Founding;
 import io.whatnot.core.embedded.ElasticNode.Condition;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
@@ -227,7 +229,18 @@ public final class ClientManager implements NamespaceManager {
 
     @Override
     public void dropNamespace(String name) throws InterruptedException {
-        named(name).deleteTree("/");
+        try {
+            dropAtOnce(name);
+        } catch (WhatnotException e) {
+            if (e.code() != ErrorCode.RESOURCE_EXHAUSTED) { // no other refusal may cost an element
+                throw e;
+            }
+            named(name).deleteTree("/");
+            dropAtOnce(name);
+        }
+    }
+
+    private void dropAtOnce(String name) throws InterruptedException {
         Errors.await(requests.command(Owners.ofThread(), new NamespaceCommand.Drop(name), Result.Done.class));
     }
 

@@ -20,6 +20,7 @@ import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.AdminCommand;
+import io.whatnot.core.model.Change;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ElementView;
@@ -420,7 +421,9 @@ final class SimulatedClient {
 
             @Override
             public void events(Revision at, List<WatchEvent> events) {
-                events.forEach(event -> world.rights.told(who, at.value(), event.path()));
+                events.stream()
+                        .filter(event -> event.change() != Change.GAP) // it only repeats the path of the watch
+                        .forEach(event -> world.rights.told(who, at.value(), event.path()));
             }
 
             @Override

@@ -68,17 +68,35 @@ final class CrowdedLocksTest {
 
     @Test
     void anAdministratorDropsACrowdedNamespaceInSteps() throws Exception {
+        ns.register("/element");
         ns.lease("/").prefix().acquire();
         List<CompletableFuture<LeaseContext>> waiting =
                 queue(9_000, i -> ns.lease("/a/" + i).owner("o" + i));
         try (NamespaceManager other = cluster.client("other")) {
             queue(2_000, i -> other.namespace("shop").lease("/b/" + i).owner("o" + i));
 
+            assertThatThrownBy(() -> whatnot.dropNamespace("shop")).hasMessageContaining("TOO_MANY_WAITERS");
+            assertThat(ns.exists("/element")).isTrue();
             whatnot.admin().dropNamespace("shop");
         }
 
         assertThat(waiting)
                 .allMatch(lease ->
                         lease.handle((granted, failure) -> failure != null).join());
+    }
+
+    @Test
+    void anAdministratorDropsANamespaceWithManyLeases() throws Exception {
+        for (int session = 0; session < 4; session++) {
+            Namespace own = cluster.client("holder" + session).namespace("shop");
+            IntStream.range(session * 8_000, (session + 1) * 8_000)
+                    .mapToObj(i -> own.lease("/a/" + i).acquireAsync())
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+
+        whatnot.admin().dropNamespace("shop");
+
+        assertThat(whatnot.namespaces()).isEmpty();
     }
 }

@@ -208,8 +208,8 @@ class CrowdTest {
         List<LeaseId> more =
                 times(5_000, i -> queued(bob.as("").lock(element("/b/" + i))).id());
 
-        assertThat(refused(ErrorCode.RESOURCE_EXHAUSTED, ann.dropNamespace()).message())
-                .contains("by force");
+        assertThat(refused(ErrorCode.TOO_MANY_WAITERS, ann.dropNamespace()).message())
+                .contains("whatnot admin drop");
         refused(ErrorCode.RESOURCE_EXHAUSTED, ann.dropByForce());
         bob.cancel(more.get(0));
         Answers.done(ann.dropByForce());

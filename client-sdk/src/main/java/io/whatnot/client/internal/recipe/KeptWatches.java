@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * further ones share one watch for the deletions in their namespace, so a client can keep any number.
  *
  * <p>A shared watch silently leaves out what the user may not watch. So each element still starts a watch of its own, to
- * prove that right, and closes it after its first put. Only a few do so at a time. Guarded by the client lock.
+ * prove that right, and closes it after its first put. Only a few do so at a time. New rights end the shared watch, which is a gap.
+ * Guarded by the client lock.
  */
 final class KeptWatches {
     /** How many elements keep their own watch, and how many others may be starting. */
@@ -158,8 +159,8 @@ final class KeptWatches {
             public void clientClosed(WhatnotException why) {} // no thread waits for it
 
             @Override
-            public boolean needsStateAfterGap() {
-                return false;
+            public boolean handlesGaps() {
+                return true;
             }
 
             @Override

@@ -72,9 +72,12 @@ public final class ClientWatchRequest implements WatchRequest {
         Objects.requireNonNull(listener, "listener must not be null");
         String own = listener instanceof ClosableListener internal ? internal.description() : null;
         String description = own == null ? describe("watch") : own;
+        V1.StartWatch asked = listener instanceof ClosableListener internal && internal.handlesGaps()
+                ? spec.toBuilder().setEndsWithNewRights(true).build()
+                : spec;
         return watches.context.lock().get(() -> {
-            ListenerSubscription user = new ListenerSubscription(watches, spec, description, first, listener);
-            ClientSubscription watch = new ClientSubscription(watches, spec, first, description, false, user);
+            ListenerSubscription user = new ListenerSubscription(watches, asked, description, first, listener);
+            ClientSubscription watch = new ClientSubscription(watches, asked, first, description, false, user);
             user.whenClosed(() -> watches.stop(watch));
             watches.start(watch);
             return user;

@@ -15,9 +15,12 @@ public interface ClosableListener extends WatchListener {
         return null;
     }
 
-    /** If false, a watch that has missed events goes on at once after {@link #resynced}, without the state. */
-    default boolean needsStateAfterGap() {
-        return true;
+    /**
+     * Whether it only needs to know that it has missed events. Its watch then goes on after {@link #resynced} without the state.
+     * It also ends when the user gets new rights, if the old ones have hidden events.
+     */
+    default boolean handlesGaps() {
+        return false;
     }
 
     /**

@@ -122,7 +122,7 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
 
     @Override
     public boolean skipsGap() {
-        if (listener instanceof ClosableListener internal && !internal.needsStateAfterGap()) {
+        if (listener instanceof ClosableListener internal && internal.handlesGaps()) {
             mailbox.post(() -> mailbox.call(() -> listener.resynced(mailbox.position(), mailbox.position())));
             return true;
         }

@@ -42,6 +42,7 @@ final class Watch {
     final boolean recursive;
     final Set<Change> changes;
     final boolean previousValue;
+    private final boolean endsWithNewRights;
 
     Phase phase = Phase.WAITING;
     /** All matching events up to this revision have been sent. */
@@ -67,6 +68,7 @@ final class Watch {
             boolean recursive,
             Set<Change> changes,
             boolean previousValue,
+            boolean endsWithNewRights,
             long credit) {
         this.connection = connection;
         this.id = id;
@@ -75,6 +77,7 @@ final class Watch {
         this.recursive = recursive;
         this.changes = changes;
         this.previousValue = previousValue;
+        this.endsWithNewRights = endsWithNewRights;
         this.credit = credit;
     }
 
@@ -103,6 +106,7 @@ final class Watch {
                 start.getRecursive(),
                 changes(start.getChangesList()),
                 start.getPreviousValue(),
+                start.getEndsWithNewRights(),
                 bounded(start.getCredit()));
     }
 
@@ -134,6 +138,9 @@ final class Watch {
         rightsRevision = revision;
         String user = connection.peer.user();
         Rights now = access.rights(user);
+        if (endsWithNewRights && rights != null && rights != now) {
+            return new Refused(ErrorCode.PERMISSION_DENIED, "the rights of user \"" + user + "\" have changed");
+        }
         boolean atPath = !access.isOn() || now.allows(Right.WATCH, namespace, path);
         hadRightAtPath |= atPath;
         if (!access.isOn() || now.allowsAllBelow(Right.WATCH, namespace, path)) {

@@ -45,7 +45,7 @@ final class AdminCommands {
         if (!state.elements.hasNamespace(namespace)) {
             return Namespaces.noSuch(namespace);
         }
-        Refused crowded = Endings.refuseToDropCrowded(state, namespace);
+        Refused crowded = Endings.refuseToDropCrowded(state, namespace, ErrorCode.RESOURCE_EXHAUSTED);
         if (crowded != null) {
             return crowded;
         }

@@ -99,15 +99,15 @@ final class Endings {
     }
 
     /** Refuses to drop a namespace with more leases or waiting requests than one entry can end. */
-    static @Nullable Refused refuseToDropCrowded(State state, String namespace) {
+    static @Nullable Refused refuseToDropCrowded(State state, String namespace, ErrorCode code) {
         if (!state.locks.isBounded() || !state.locks.trace().hasMoreThan(namespace, ENDS_AT_ONCE)) {
             return null;
         }
         return new Refused(
-                ErrorCode.RESOURCE_EXHAUSTED,
+                code,
                 "namespace " + namespace + " has more than " + ENDS_AT_ONCE
                         + " held or requested targets, so it can't be dropped"
-                        + " at once; an administrator can drop it by force, which revokes them in steps");
+                        + " at once; \"whatnot admin drop\" and Admin.dropNamespace first revoke them in steps");
     }
 
     /** The leases and claims in a namespace, by id. */

@@ -86,8 +86,8 @@ final class NamespaceCommands {
                                     new LockTrace.Obstacle(
                                             anothers, null, anothers.targets().get(0))))));
         }
-        Refused refused = Registrations.refuseManyEvents(state, namespace, AbsolutePath.ROOT);
-        refused = refused != null ? refused : Endings.refuseToDropCrowded(state, namespace);
+        Refused refused = Endings.refuseToDropCrowded(state, namespace, ErrorCode.TOO_MANY_WAITERS);
+        refused = refused != null ? refused : Registrations.refuseManyEvents(state, namespace, AbsolutePath.ROOT);
         if (refused != null) {
             return refused;
         }

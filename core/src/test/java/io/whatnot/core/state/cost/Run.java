@@ -123,6 +123,11 @@ final class Run {
             end(stages.get(stage), stage);
             settle();
         }
+        for (int g = 0; g < members.size(); g++) {
+            if (shape.groups().get(g).isCached()) { // a client gives up a recalled lease also while it waits
+                members.get(g).forEach(member -> member.giveUp(member.held));
+            }
+        }
         members.forEach(
                 group -> group.stream().filter(member -> !isWaiting(member)).forEach(Member::finish));
         settle();

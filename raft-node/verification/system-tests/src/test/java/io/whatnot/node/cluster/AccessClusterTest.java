@@ -456,6 +456,29 @@ final class AccessClusterTest {
         }
     }
 
+    @Test
+    void keptElementsOnASharedWatchComeBackWithTheRightToWatch() throws Exception {
+        try (NamespaceManager ada = administrator();
+                NamespaceManager eve = by("eve", null)) {
+            ada.createNamespace("kept");
+            Permission watching = Permission.allow("kept", "/services", Right.WATCH);
+            ada.access().add("keeping", Permission.allow("kept", "/", Right.WRITE, Right.DELETE));
+            ada.access().add("keeping", Permission.allow("kept", "/other", Right.WATCH));
+            ada.access().add("keeping", watching);
+            ada.access().grant("eve", "keeping");
+            for (int i = 0; i < 110; i++) {
+                eve.namespace("kept").keep("/services/" + i, Value.of("up"));
+            }
+
+            ada.access().remove("keeping", watching);
+            ada.namespace("kept").deleteTree("/services");
+            ada.access().add("keeping", watching);
+
+            await().until(() -> ada.namespace("kept").exists("/services")
+                    && ada.namespace("kept").children("/services").size() == 110);
+        }
+    }
+
     private static int loadsOfTwoReads(NamespaceManager client, String path) {
         AtomicInteger loads = new AtomicInteger();
         CoherentCache<String, Integer> cache = CoherentCache.in(client.namespace("n"), path)
