@@ -247,16 +247,21 @@ class CrowdTest {
     }
 
     @Test
-    void theLeaderLetsAWorkerPassForWhichTheBackupWaitsThroughAJob() {
+    void workersForWhichTheBackupWaitsThroughJobsPassAfterOneSearch() {
         jobsAndBackup();
-        granted(bob.lock(element("/tasks")));
-        LeaseId worker = queued(bob.lock(element("/data/out"))).id();
-        queued(crowd.as("job7").lock(element("/tasks")));
+        times(100, i -> granted(crowd.as("worker" + i).lock(element("/tasks/" + i))));
+        List<LeaseId> workers = times(
+                100,
+                i -> queued(crowd.as("worker" + i).lock(element("/data/out"))).id());
+        times(100, i -> queued(crowd.as("job" + i).lock(element("/tasks/" + i))));
+        assertThat(workers).noneMatch(crowd::holds);
 
         resolve(search());
 
-        assertThat(bob.holds(worker)).isTrue();
-        assertThat(search()).isEmpty();
+        for (LeaseId worker : workers) {
+            assertThat(workers.stream().filter(crowd::holds)).containsExactly(worker);
+            crowd.release(worker);
+        }
     }
 
     @Test

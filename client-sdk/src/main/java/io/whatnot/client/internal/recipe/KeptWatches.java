@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,60 +25,81 @@ import org.jspecify.annotations.Nullable;
  * further ones share one watch for the deletions in their namespace, so a client can keep any number.
  *
  * <p>A shared watch silently leaves out what the user may not watch. So each element still starts a watch of its own, to
- * prove that right, and closes it after its first put. Only a few do so at a time. New rights end the shared watch, which is a gap.
+ * prove that right, and closes it after its first put. New rights end the shared watch, which is a gap.
+ *
+ * <p>Only a few of these elements start or put at a time, so that the client's other requests don't queue behind them all.
  * Guarded by the client lock.
  */
 final class KeptWatches {
-    /** How many elements keep their own watch, and how many others may be starting. */
+    /** How many elements keep their own watch, and how many others may have their turn. */
     private static final int OWN_MAX = 100;
 
-    private static final int STARTING_MAX = 400;
+    private static final int TURNS_MAX = 400;
 
     private final ClientContext context;
+
+    /** Only reports that elements have to wait for their turn to come back. */
+    private final Retries returning;
+
     private final Set<PutAgain> withOwnWatch = new HashSet<>();
-    private final Set<PutAgain> starting = new HashSet<>();
+    private final Set<PutAgain> inTurn = new HashSet<>();
     private final Set<PutAgain> waiting = new LinkedHashSet<>();
     private final Map<String, Shared> shared = new HashMap<>();
 
     KeptWatches(ClientContext context) {
         this.context = context;
+        this.returning = new Retries(context, context.logger(PutAgain.class), "the keeping of many elements", () -> {});
     }
 
     /** Lets an element begin, now or later. */
     void add(PutAgain kept) {
         if (withOwnWatch.size() < OWN_MAX) {
             withOwnWatch.add(kept);
-            kept.begin();
+            kept.takeTurn();
         } else {
             shared.computeIfAbsent(kept.namespace.name(), name -> new Shared(kept.namespace))
                     .add(kept);
         }
     }
 
-    /** Notes that an element has put itself. Returns whether it must go on with its own watch. */
-    boolean keepsOwnWatch(PutAgain kept) {
-        if (starting.remove(kept)) {
-            startWaiting();
-        }
+    boolean hasOwnWatch(PutAgain kept) {
         return withOwnWatch.contains(kept);
+    }
+
+    /** Ends the turn of an element. */
+    void putHasEnded(PutAgain kept) {
+        if (inTurn.remove(kept)) {
+            giveTurns();
+        }
+    }
+
+    private void mayBeGone(Stream<PutAgain> elements) {
+        elements.filter(PutAgain::hasBegunToPut).forEach(waiting::add);
+        giveTurns();
+        if (!waiting.isEmpty()) {
+            returning.hindered("some have been deleted, and wait for their turn to be put again");
+        }
     }
 
     void remove(PutAgain kept) {
         Shared watch = shared.get(kept.namespace.name());
         if (!withOwnWatch.remove(kept) && watch != null) {
             waiting.remove(kept);
-            starting.remove(kept);
+            inTurn.remove(kept);
             watch.remove(kept);
-            startWaiting();
+            giveTurns();
         }
     }
 
-    private void startWaiting() {
-        while (starting.size() < STARTING_MAX && !waiting.isEmpty()) {
+    private void giveTurns() {
+        while (inTurn.size() < TURNS_MAX && !waiting.isEmpty()) {
             PutAgain next = waiting.iterator().next();
             waiting.remove(next);
-            starting.add(next);
-            next.begin();
+            inTurn.add(next);
+            next.takeTurn();
+        }
+        if (waiting.isEmpty()) {
+            returning.succeeded();
         }
     }
 
@@ -107,7 +129,7 @@ final class KeptWatches {
             if (isFirst) {
                 watch().started().whenComplete((at, failure) -> context.lock().run(() -> started(failure)));
             }
-            startWaiting();
+            giveTurns();
         }
 
         private void started(@Nullable Throwable failure) {
@@ -115,7 +137,7 @@ final class KeptWatches {
             early = null;
             if (failure == null) {
                 waiting.addAll(ready);
-                startWaiting();
+                giveTurns();
             } else {
                 ready.forEach(kept -> kept.failToStart(failure));
             }
@@ -174,7 +196,7 @@ final class KeptWatches {
                     retries.succeeded();
                     if (hasGap) {
                         hasGap = false;
-                        members.values().stream().flatMap(List::stream).toList().forEach(PutAgain::mayBeGone);
+                        mayBeGone(members.values().stream().flatMap(List::stream));
                     }
                 });
             }
@@ -182,10 +204,8 @@ final class KeptWatches {
             @Override
             public void events(Revision at, List<WatchEvent> events) {
                 context.lock()
-                        .run(() -> events.stream()
-                                .flatMap(event -> members.getOrDefault(event.path(), List.of()).stream())
-                                .toList()
-                                .forEach(PutAgain::mayBeGone));
+                        .run(() -> mayBeGone(events.stream()
+                                .flatMap(event -> members.getOrDefault(event.path(), List.of()).stream())));
             }
 
             @Override

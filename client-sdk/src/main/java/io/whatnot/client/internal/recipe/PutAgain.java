@@ -91,7 +91,12 @@ public final class PutAgain implements KeptElement {
         return ClientFuture.of(kept.started, context.callbacks(), kept::close, unused -> kept.close());
     }
 
-    void begin() {
+    /** Begins, or puts again. */
+    void takeTurn() {
+        if (hasBegunToPut()) {
+            put();
+            return;
+        }
         watch().started()
                 .whenComplete((at, failure) -> lock.run(() -> {
                     // The first put may close a watch whose start is not yet announced.
@@ -101,11 +106,8 @@ public final class PutAgain implements KeptElement {
                 }));
     }
 
-    /** A shared watch has seen the element's deletion, or has missed events. */
-    void mayBeGone() {
-        if (hasStarted || state != State.IDLE) {
-            put();
-        }
+    boolean hasBegunToPut() {
+        return hasStarted || state != State.IDLE;
     }
 
     void failToStart(Throwable why) {
@@ -205,7 +207,7 @@ public final class PutAgain implements KeptElement {
         if (state == State.CLOSED) {
             deletion.start();
         } else if (failure == null) {
-            if (!hasStarted && !sharing.keepsOwnWatch(this)) {
+            if (!hasStarted && !sharing.hasOwnWatch(this)) {
                 watches.stop();
                 closeWatch();
             }
@@ -220,6 +222,7 @@ public final class PutAgain implements KeptElement {
         if (before == State.OUTDATED) {
             put();
         }
+        sharing.putHasEnded(this);
     }
 
     @Override
