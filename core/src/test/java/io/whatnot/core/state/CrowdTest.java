@@ -265,6 +265,16 @@ class CrowdTest {
     }
 
     @Test
+    void aRefusalDoesNotSearchAllOwnLocksForAHolder() {
+        times(1_001, i -> granted(ann.as("owner").lock(element("/a/" + i))));
+        granted(bob.lock(element("/a/z")));
+
+        Result.Refused refused = refused(ErrorCode.LOCK_TIMEOUT, ann.as("owner").tryLock(prefix("/a")));
+
+        assertThat(((Result.Detail.Blocked) refused.detail()).blockers()).isEmpty();
+    }
+
+    @Test
     void anOwnersClaimsBelowAPrefixDoNotHideTheLocksOfOthers() {
         ann.createPool("/a", 100, true, false);
         times(30, i -> granted(ann.claim("/a/claim" + i, 1)));

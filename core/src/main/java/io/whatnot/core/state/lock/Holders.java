@@ -43,12 +43,20 @@ final class Holders {
 
     /** The same without the targets of one owner. */
     boolean visitOthers(String namespace, Target target, Owner except, Visitor visitor) {
-        Visitor others = (lease, owner) -> owner.equals(except) || visitor.visit(lease, owner);
+        return visitOthers(namespace, target, except, Integer.MAX_VALUE, visitor);
+    }
+
+    /** The same, but it stops when it has passed so many targets of that owner. */
+    boolean visitOthers(String namespace, Target target, Owner except, int passedMax, Visitor visitor) {
+        int[] passed = new int[1];
+        Visitor others = (lease, owner) -> owner.equals(except) ? passed[0]++ < passedMax : visitor.visit(lease, owner);
         // The EXCLUSIVE targets of a group have one owner.
         return visitGroups(
                 namespace,
                 target,
-                (group, mode) -> (mode == Mode.EXCLUSIVE && firstOwner(group).equals(except)) || visit(group, others));
+                (group, mode) -> mode == Mode.EXCLUSIVE && firstOwner(group).equals(except)
+                        ? passed[0]++ < passedMax
+                        : visit(group, others));
     }
 
     private boolean visitGroups(String namespace, Target target, LockTree.Visitor<LeaseId, Owner> visitor) {

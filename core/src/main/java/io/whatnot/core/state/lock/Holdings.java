@@ -7,7 +7,9 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +116,7 @@ final class Holdings {
     int countAgainst(Owner owner, String namespace, Target target) {
         int[] count = new int[1];
         visitRanges(owner, namespace, target, (first, orBelow) -> {
-            count[0] += targets.rank(key -> key.compareTo(first) < 0 || key.isAt(first, orBelow)) - targets.rank(first);
+            count[0] += count(first, orBelow);
             return true;
         });
         return count[0];
@@ -159,21 +161,40 @@ final class Holdings {
 
     /** The highest token among an owner's leases that cover a target and pass a test, or 0. */
     long highestToken(Owner owner, String namespace, Target target, Predicate<LeaseId> test) {
-        AbsolutePath path = target.path();
         long token = 0;
+        for (Key first : covering(owner, namespace, target)) {
+            token = highestToken(first, token, test);
+        }
+        return token;
+    }
+
+    /** How many of an owner's targets cover this one. O(depth). */
+    int countCovering(Owner owner, String namespace, Target target) {
+        return covering(owner, namespace, target).stream()
+                .mapToInt(first -> count(first, false))
+                .sum();
+    }
+
+    private int count(Key first, boolean orBelow) {
+        return targets.rank(key -> key.compareTo(first) < 0 || key.isAt(first, orBelow)) - targets.rank(first);
+    }
+
+    /** The starts of the ranges whose targets cover this one. */
+    private static List<Key> covering(Owner owner, String namespace, Target target) {
+        AbsolutePath path = target.path();
+        List<Key> starts = new ArrayList<>();
         for (Mode mode : Mode.values()) {
             if (!mode.covers(target.mode())) {
                 continue;
             }
             for (int depth = 0; depth <= path.depth(); depth++) {
-                Key prefixes = Key.before(owner, namespace, Kind.of(Scope.PREFIX, mode), path.ancestor(depth));
-                token = highestToken(prefixes, token, test);
+                starts.add(Key.before(owner, namespace, Kind.of(Scope.PREFIX, mode), path.ancestor(depth)));
             }
             if (target.scope() == Scope.ELEMENT) {
-                token = highestToken(Key.before(owner, namespace, Kind.of(Scope.ELEMENT, mode), path), token, test);
+                starts.add(Key.before(owner, namespace, Kind.of(Scope.ELEMENT, mode), path));
             }
         }
-        return token;
+        return starts;
     }
 
     private long highestToken(Key first, long atLeast, Predicate<LeaseId> test) {

@@ -38,6 +38,9 @@ public final class LockTrace {
             .thenComparing(each -> each.target.path())
             .thenComparing(each -> Objects.requireNonNull(each.lease).id());
 
+    /** A list of blockers gives up on a target after so many locks of the owner that asks. */
+    static final int OWN_LOCKS_MAX = 1_000;
+
     private final Locks locks;
     private final Predicate<Target> shown;
     private final boolean showsAll;
@@ -171,8 +174,9 @@ public final class LockTrace {
         List<Target> wanted = showsAll
                 ? request.targets()
                 : request.targets().stream().filter(shown).toList();
+        int passedMax = locks.isBounded() ? OWN_LOCKS_MAX : Integer.MAX_VALUE;
         for (Target target : wanted) {
-            locks.holders().visitOthers(request.namespace(), target, request.owner(), (id, owner) -> {
+            locks.holders().visitOthers(request.namespace(), target, request.owner(), passedMax, (id, owner) -> {
                 if (found.size() < max && !isFound(found, locks.byId(id), null)) {
                     Lease lease = locks.byId(id);
                     addIfShown(found, lease, null, conflicting(lease.targets(), target));

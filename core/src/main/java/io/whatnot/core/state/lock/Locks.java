@@ -11,6 +11,8 @@ import io.whatnot.core.model.Target;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -300,7 +302,9 @@ public final class Locks {
 
     /** How many of an owner's own locks a list of the blockers of this target may have to skip. O(depth). */
     public int ownAgainst(String namespace, Target target, Owner owner) {
-        return target.isClaim() || !holdings.hasAny(owner) ? 0 : holdings.countAgainst(owner, namespace, target);
+        return target.isClaim() || !holdings.hasAny(owner)
+                ? 0
+                : Math.min(LockTrace.OWN_LOCKS_MAX, holdings.countAgainst(owner, namespace, target));
     }
 
     /** Whether a path, a descendant or an enclosing prefix is locked, claimed or waited for. O(depth). */
@@ -445,7 +449,11 @@ public final class Locks {
         if (!holdsSomething(owner) || targets.get(0).isClaim()) {
             return 0;
         }
-        return holdings.highestToken(owner, namespace, targets.get(0), id -> {
+        Target rarest = targets.size() == 1
+                ? targets.get(0)
+                : Collections.min(
+                        targets, Comparator.comparingInt(each -> holdings.countCovering(owner, namespace, each)));
+        return holdings.highestToken(owner, namespace, rarest, id -> {
             Lease lease = byId(id);
             return targets.stream().allMatch(target -> lease.covers(namespace, target));
         });
