@@ -133,8 +133,9 @@ public final class CostSearch implements Function<Object, String> {
                 if (Boolean.getBoolean("cost.print")) {
                     System.out.println(counts);
                 }
-                boolean grows = large.steps > GROWTH_MAX * small.steps
-                        || large.longestSearch > GROWTH_MAX * Math.max(small.longestSearch, small.steps);
+                boolean grows = large.hasNamespace == small.hasNamespace
+                        && (large.steps > GROWTH_MAX * small.steps
+                                || large.longestSearch > GROWTH_MAX * Math.max(small.longestSearch, small.steps));
                 if (large.longestEntry > ENTRY_STEPS_MAX || (grows && at == SIZES.length - 1)) {
                     return counts;
                 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Searches for patterns of clients whose cost grows faster than their number, or that make one entry long. It counts steps,
+ * I30: searches for patterns of clients whose cost grows faster than their number, or that make one entry long. It counts steps,
  * and not time. {@code -Dcost.minutes=30} searches for so long, and {@code -Dcost.print=true} prints all counts.
  */
 class CostSearchTest {

@@ -31,6 +31,9 @@ final class Leader {
     long longestEntry;
     long longestSearch;
 
+    /** After the chore. A drop that is refused for its size leaves all the work that a smaller run is spared. */
+    boolean hasNamespace;
+
     /** The searches that have found something. */
     int searches;
 

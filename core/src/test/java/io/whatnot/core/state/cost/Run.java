@@ -118,18 +118,20 @@ final class Run {
         ask();
         doChore(operator);
         leader.drain();
+        leader.hasNamespace = leader.state().elements().hasNamespace(NAMESPACE);
         mayFinish = true;
         for (int stage = 0; stage < stages.size(); stage++) {
             end(stages.get(stage), stage);
             settle();
         }
         for (int g = 0; g < members.size(); g++) {
-            if (shape.groups().get(g).isCached()) { // a client gives up a recalled lease also while it waits
+            // A client gives up a recalled lease also while it waits. And nobody detects a deadlock in a larger pool.
+            Group group = shape.groups().get(g);
+            if (group.isCached() || group.holds().stream().anyMatch(Target::isClaim)) {
                 members.get(g).forEach(member -> member.giveUp(member.held));
             }
         }
-        members.forEach(
-                group -> group.stream().filter(member -> !isWaiting(member)).forEach(Member::finish));
+        members.forEach(all -> all.stream().filter(member -> !isWaiting(member)).forEach(Member::finish));
         settle();
         if (leader.searches < SEARCHES_MAX && leader.state().locks().waitingCount() > 0) {
             throw new AssertionError(
