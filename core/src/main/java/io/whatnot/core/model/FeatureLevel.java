@@ -72,6 +72,9 @@ public final class FeatureLevel {
      */
     public static final int FIFTEENTH = 15;
 
+    /** The newest level of the release before this version. Leaders raise their clusters to it. */
+    public static final int PREVIOUS = FOURTEENTH;
+
     /** The newest level that this version supports. */
     public static final int NEWEST = FIFTEENTH;
 

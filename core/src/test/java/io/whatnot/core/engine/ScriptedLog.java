@@ -50,6 +50,9 @@ public final class ScriptedLog implements ReplicatedLog {
     private final List<Long> notes = new ArrayList<>();
     private final Deque<Runnable> writing = new ArrayDeque<>();
     private boolean keepsNotes;
+    /** If false, there are no other nodes to ask for their levels. */
+    public boolean holdsLevels;
+
     /** Who asked for the others' feature levels and has no answer. */
     public final Deque<Consumer<List<NodeLevel>>> askers = new ArrayDeque<>();
 
@@ -147,7 +150,11 @@ public final class ScriptedLog implements ReplicatedLog {
 
     @Override
     public void askLevels(Consumer<List<NodeLevel>> told) {
-        askers.add(told);
+        if (holdsLevels) {
+            askers.add(told);
+        } else {
+            told.accept(List.of());
+        }
     }
 
     /** What the other voters answer when they are asked for their users. */

@@ -2,20 +2,39 @@ package io.whatnot.core.engine.leader;
 
 import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog.NodeLevel;
+import io.whatnot.core.model.AdminCommand;
+import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Secret;
+import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Decides on the leader which feature level the cluster may use. A new cluster starts at the first level. Once all nodes have reported
- * which levels they support, the leader sets the newest level that all of them support. Later an administrator can raise the level,
- * and this class refuses a level that some node does not support or has not confirmed.
+ * Decides on the leader which feature level the cluster uses. A new cluster's first entry has the newest level that all nodes support.
+ * An updated cluster rises by itself to the level of the {@linkplain FeatureLevel#PREVIOUS previous release}, so that it can still go
+ * back one release. An administrator can raise it further, unless some node does not support that level or has not confirmed it.
  */
 final class FeatureLevelCoordinator {
-    /** How often the nodes are asked for their levels until the first level is set. */
-    static final long FOUNDING_MILLIS = 500;
+    /** How often the nodes are asked for their levels while the level has yet to rise. */
+    static final long ASK_MILLIS = 500;
+
+    /** A founder may need a moment after the bootstrap until it answers. */
+    static final int FOUNDING_ATTEMPTS = 30;
+
+    static final long AGAIN_MILLIS = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelCoordinator.class);
 
     private final String endpoint;
     private final int levelMax;
@@ -23,6 +42,12 @@ final class FeatureLevelCoordinator {
     private final NamespaceStateMachine machine;
     private final TermLoop loop;
     private final Proposer proposer;
+
+    /** The level for the first entry; 0 unless this leader has chosen one. */
+    private int foundingLevel;
+
+    /** Whether a node was silent at the founding, so that the cluster may support more. */
+    private boolean mayRiseFurther;
 
     FeatureLevelCoordinator(NodeParts node, TermLoop loop, Proposer proposer) {
         this.endpoint = node.endpoint();
@@ -33,29 +58,76 @@ final class FeatureLevelCoordinator {
         this.proposer = proposer;
     }
 
-    /** Gives a new cluster its level. */
-    void start() {
+    /**
+     * Goes on with the level for the next entry, which is 0 if the state has one. Call it on the loop, before the leader serves.
+     *
+     * @param attempts how often it asks before it does without a silent node
+     */
+    void chooseFoundingLevel(int attempts, IntConsumer then) {
         if (machine.state().isFounded()) {
+            then.accept(0);
             return;
         }
-        askFoundingLevel(level -> {
-            if (!machine.state().isFounded() && level != 0) {
-                proposer.found(level);
+        log.askLevels(loop.resuming(others -> {
+            mayRiseFurther = !others.stream().allMatch(NodeLevel::isKnown);
+            if (mayRiseFurther && attempts > 1) {
+                loop.schedule(AGAIN_MILLIS, () -> chooseFoundingLevel(attempts - 1, then));
+                return;
             }
-            if (!machine.state().isFounded()) {
-                loop.scheduleStep(FOUNDING_MILLIS, this::start);
+            foundingLevel = others.stream() // no node is older than the previous release
+                    .mapToInt(other -> other.isKnown() ? other.levelMax() : FeatureLevel.PREVIOUS)
+                    .reduce(levelMax, Math::min);
+            then.accept(foundingLevel);
+        }));
+    }
+
+    /** Founds the cluster, or raises its level, until there is nothing left to do. Call it before any request is proposed. */
+    void start() {
+        State state = machine.state();
+        if (!state.isFounded()) {
+            proposer.found(foundingLevel);
+            loop.scheduleStep(ASK_MILLIS, this::start);
+        } else if (levelMax >= FeatureLevel.PREVIOUS
+                && state.level() < (mayRiseFurther ? levelMax : FeatureLevel.PREVIOUS)) {
+            log.askLevels(loop.resuming(this::raiseIfSupported));
+        }
+    }
+
+    private void raiseIfSupported(List<NodeLevel> others) {
+        int supported = others.stream().mapToInt(NodeLevel::levelMax).reduce(levelMax, Math::min); // 0 if one is silent
+        int level = mayRiseFurther ? supported : Math.min(supported, FeatureLevel.PREVIOUS);
+        if (level >= FeatureLevel.PREVIOUS && level > machine.state().level()) {
+            raiseTo(level);
+        } else {
+            mayRiseFurther &= supported == 0;
+            loop.scheduleStep(ASK_MILLIS, this::start);
+        }
+    }
+
+    /** The previous release must be able to apply it. So it is an administrator's command, in a session of its own. */
+    private void raiseTo(int level) {
+        State state = machine.state();
+        Command open = new SessionCommand.Open(
+                new Secret(-loop.term(), state.entries()),
+                SessionCommand.TTL_MILLIS_MIN,
+                "the leader",
+                state.access().anyAdministrator());
+        submit(0, 0, open, opened -> {
+            if (opened instanceof Result.Opened session) {
+                submit(session.session(), 1, new AdminCommand.RaiseLevel(level), raised -> {
+                    if (raised instanceof Result.Done) {
+                        LOG.info("All nodes support feature level {}, so the cluster has risen to it.", level);
+                    }
+                });
+                submit(session.session(), 2, new SessionCommand.Close(), closed -> {});
             }
+            loop.scheduleStep(ASK_MILLIS, this::start);
         });
     }
 
-    /** Reports the newest level that all nodes support; 0 if one does not answer, or if the state has a level. */
-    void askFoundingLevel(IntConsumer told) {
-        if (machine.state().isFounded()) {
-            told.accept(0);
-        } else { // the level of a node that does not answer is 0
-            log.askLevels(loop.resuming(others -> told.accept(
-                    others.stream().mapToInt(ReplicatedLog.NodeLevel::levelMax).reduce(levelMax, Math::min))));
-        }
+    private void submit(long session, long sequence, Command command, Consumer<Result> then) {
+        Request request = new Request(session, sequence, 0, List.of(), "", command);
+        proposer.submit(DecodedRequest.of(request), true, answer -> loop.run(() -> then.accept(answer.result())));
     }
 
     /** The level that the state has, or that this node would give it without asking the others. */
@@ -74,7 +146,7 @@ final class FeatureLevelCoordinator {
             if (levelMax < level) {
                 problems.add("the leader, " + endpoint + ", supports levels up to " + levelMax);
             }
-            for (ReplicatedLog.NodeLevel other : others) {
+            for (NodeLevel other : others) {
                 if (!other.isKnown()) {
                     problems.add(other.node() + " did not report its feature level: " + other.problem());
                 } else if (other.levelMax() < level) {

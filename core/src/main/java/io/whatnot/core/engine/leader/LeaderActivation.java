@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares a newly elected leader to serve clients. It must first record the longest ttl in use on its disk. If the
- * cluster may have lost committed entries, a new epoch must also have begun.
+ * Prepares a newly elected leader to serve clients. It must first record the longest ttl in use on its disk, and know the level
+ * of a new cluster. If the cluster may have lost committed entries, a new epoch must also have begun.
  */
 final class LeaderActivation {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderActivation.class);
@@ -79,7 +79,8 @@ final class LeaderActivation {
         LOG.warn(
                 "A majority of the nodes had lost their data. Epoch {} begins; changes made before it may be lost.",
                 term);
-        levels.askFoundingLevel(level -> append(entryOf(new ClusterCommand.Epoch(term, longestTtlMillis), level)));
+        levels.chooseFoundingLevel(
+                1, level -> append(entryOf(new ClusterCommand.Epoch(term, longestTtlMillis), level)));
     }
 
     private byte[] entryOf(ClusterCommand.Epoch epoch, int foundingLevel) {
@@ -108,6 +109,8 @@ final class LeaderActivation {
 
     private void serveWhenStored() {
         isCurrent.run();
-        node.storedTtl().whenStored(() -> loop.run(serve));
+        node.storedTtl()
+                .whenStored(() -> loop.run(() ->
+                        levels.chooseFoundingLevel(FeatureLevelCoordinator.FOUNDING_ATTEMPTS, level -> serve.run())));
     }
 }

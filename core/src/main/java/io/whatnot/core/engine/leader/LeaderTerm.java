@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * All that a node has and does as the leader of one term. Nothing of it is used again in a later term.
  *
- * <p>Its duties run on the {@link TermLoop}: the activation, ticks, the first feature level, access control, the ttls on
+ * <p>Its duties run on the {@link TermLoop}: the activation, ticks, the feature level, access control, the ttls on
  * the members' disks, the question for their memory, and the search for cycles of waits. A request does not wait for that loop: it passes
  * {@link LeaderRequests} and the {@link Proposer} on its caller's thread.
  */
@@ -67,9 +67,9 @@ public final class LeaderTerm {
         // The time of a new cluster begins with 1: 0 stands for none.
         clock.start(Math.max(1, node.state().timeMillis()));
         caches = new CacheHub(node.caches(), loop, node.state().timeMillis(), clock::now, proposer::tick);
+        levels.start();
         isServing = true;
         ticker.start();
-        levels.start();
         new AccessBeginner(node, loop, proposer).start();
         memory.start();
         ttlSharing.start();

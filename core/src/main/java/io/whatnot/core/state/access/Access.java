@@ -107,6 +107,16 @@ public final class Access {
         return administrators;
     }
 
+    /** The first of them by name; empty without access control. */
+    public String anyAdministrator() {
+        for (OrderedMap.Entry<String, Account> account : accounts) {
+            if (account.value().rights.isAdministrator()) {
+                return account.key();
+            }
+        }
+        return "";
+    }
+
     /** About how much memory it takes. */
     public long bytes() {
         return bytes;

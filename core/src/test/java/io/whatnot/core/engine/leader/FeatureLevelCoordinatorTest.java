@@ -1,5 +1,6 @@
 package io.whatnot.core.engine.leader;
 
+import static io.whatnot.core.engine.leader.FeatureLevelCoordinator.ASK_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,6 +27,7 @@ import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.state.Machine;
 import io.whatnot.core.state.UnsupportedLevelException;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
@@ -34,13 +36,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node does about feature levels. */
 final class FeatureLevelCoordinatorTest {
     private static final int NEWEST = FeatureLevel.NEWEST;
+    private static final int PREVIOUS = FeatureLevel.PREVIOUS;
 
     private final ScriptedLog log = new ScriptedLog();
     private final VirtualScheduler scheduler = new VirtualScheduler();
+
+    FeatureLevelCoordinatorTest() {
+        log.holdsLevels = true;
+    }
 
     // ---- the founding
 
@@ -63,17 +72,25 @@ final class FeatureLevelCoordinatorTest {
     }
 
     @Test
-    void aClusterIsNotFoundedBeforeAllNodesHaveSaidWhatTheySupport() {
+    void aSilentNodeCountsAsThePreviousReleaseUntilItAnswers() {
         Engine leader = leader(NEWEST);
-        answer(NodeLevel.of("b", NEWEST), NodeLevel.unknown("c", "it is not there"));
-        assertThat(log.all).isEmpty();
-
-        scheduler.pass(FeatureLevelCoordinator.FOUNDING_MILLIS);
-        answer(NodeLevel.of("b", NEWEST), NodeLevel.of("c", NEWEST));
+        for (int attempt = 0; attempt < FeatureLevelCoordinator.FOUNDING_ATTEMPTS; attempt++) {
+            scheduler.pass(FeatureLevelCoordinator.AGAIN_MILLIS);
+            assertThat(log.all).isEmpty();
+            answer(NodeLevel.of("b", NEWEST), NodeLevel.unknown("c", "it is not there"));
+        }
         log.commitAll();
+        assertThat(leader.state().entries()).isOne();
+        assertThat(leader.state().level()).isEqualTo(PREVIOUS);
+
+        for (NodeLevel c : List.of(NodeLevel.unknown("c", "it is not there"), NodeLevel.of("c", NEWEST))) {
+            scheduler.pass(ASK_MILLIS);
+            answer(NodeLevel.of("b", NEWEST), c);
+            log.commitAll();
+        }
 
         assertThat(leader.state().level()).isEqualTo(NEWEST);
-        scheduler.pass(10 * FeatureLevelCoordinator.FOUNDING_MILLIS);
+        scheduler.pass(10 * ASK_MILLIS);
         assertThat(log.askers).as("nobody is asked any more").isEmpty();
     }
 
@@ -83,8 +100,7 @@ final class FeatureLevelCoordinatorTest {
         answer();
         log.failAll();
 
-        scheduler.pass(FeatureLevelCoordinator.FOUNDING_MILLIS);
-        answer();
+        scheduler.pass(ASK_MILLIS);
         log.commitAll();
 
         assertThat(leader.state().level()).isEqualTo(NEWEST);
@@ -95,18 +111,34 @@ final class FeatureLevelCoordinatorTest {
         Engine leader = leader(NEWEST);
         leader.following(null);
         answer();
-        scheduler.pass(10 * FeatureLevelCoordinator.FOUNDING_MILLIS);
+        scheduler.pass(10 * ASK_MILLIS);
         assertThat(log.all).isEmpty();
         assertThat(log.askers).isEmpty();
     }
 
-    @Test
-    void aClusterThatWasFoundedIsNotRaisedByANewLeaderOfNewerSoftware() {
-        Engine node = engine(NEWEST);
-        log.apply(EntryCodec.encode(1, List.of(), 1));
-        node.leading(2, null);
-        assertThat(log.askers).isEmpty();
-        assertThat(node.state().level()).isEqualTo(1);
+    // ---- after an update
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLeaderRaisesTheLevelToThatOfThePreviousReleaseOnceAllSupportIt(boolean hasAccessControl) {
+        Machine before = new Machine().found(FeatureLevel.TWELFTH);
+        Engine leader = engine(NEWEST);
+        log.listener().restored(0, (hasAccessControl ? before.controlAccess("root") : before).state());
+        leader.leading(2, null);
+        for (NodeLevel behind : List.of(NodeLevel.of("b", PREVIOUS - 1), NodeLevel.unknown("b", "it is not there"))) {
+            answer(behind);
+            scheduler.pass(ASK_MILLIS);
+            log.commitAll();
+            assertThat(leader.state().level()).isEqualTo(FeatureLevel.TWELFTH);
+        }
+
+        answer(NodeLevel.of("b", NEWEST));
+        log.commitAll();
+
+        assertThat(leader.state().level()).isEqualTo(PREVIOUS);
+        assertThat(leader.state().sessions().count()).isZero();
+        scheduler.pass(10 * ASK_MILLIS);
+        assertThat(log.askers).as("nobody is asked any more").isEmpty();
     }
 
     // ---- requests
@@ -255,6 +287,7 @@ final class FeatureLevelCoordinatorTest {
         private long sequence;
 
         Caller(Engine engine) {
+            FeatureLevelCoordinatorTest.this.answer(NodeLevel.of("old", 1));
             node = engine.control(replies);
             node.frame(V1.ControlFrame.newBuilder()
                     .setHello(V1.Hello.getDefaultInstance())

@@ -148,7 +148,8 @@ class LeaderActivationTest {
         engine.leading(3, null);
         assertThat(engine.isServing()).isTrue();
         assertThat(isSaidToLead()).isTrue();
-        assertThat(log.all).isEmpty();
+        log.commitAll();
+        assertThat(engine.state().revision()).isZero();
     }
 
     @Test
@@ -207,6 +208,7 @@ class LeaderActivationTest {
     }
 
     private long openLongSession() {
+        log.holdsLevels = true;
         engine.leading(3, null);
         membersReport(NodeLevel.of("n2", FeatureLevel.NEWEST));
         long call = open(60_000);
@@ -237,6 +239,7 @@ class LeaderActivationTest {
     void aFollowerNotesTheLongestTtlOfItsCurrentState() {
         log.keepsNotes();
         engine.leading(3, null);
+        log.commitAll();
         open(5_000);
         log.written();
         byte[] entry = log.underWay.element().bytes().toByteArray();

@@ -77,9 +77,15 @@ final class LeaderTermTest {
                 .allSatisfy(tick -> assertThat(tick.term()).isEqualTo(7));
     }
 
+    private void foundAndHoldQuestions() {
+        machine.apply(new Entry(1, List.of(), FeatureLevel.NEWEST));
+        log.memory = new Memory(1L << 40, 0, 0);
+        log.holdsLevels = true;
+    }
+
     @Test
     void aTermThatHasEndedAsksNobodyAndLeavesNoTimer() {
-        log.memory = new Memory(1L << 40, 0, 0);
+        foundAndHoldQuestions();
         leadership.leading(1, null);
         leadership.following(null);
         log.askers.remove().accept(List.of());
@@ -91,7 +97,7 @@ final class LeaderTermTest {
 
     @Test
     void aLateAnswerOfAnEarlierTermLimitsNothing() {
-        log.memory = new Memory(1L << 40, 0, 0);
+        foundAndHoldQuestions();
         List<NodeLevel> full = List.of(NodeLevel.of("b", 1).withMemory(new Memory(1L << 40, 0, 99)));
         leadership.leading(1, null);
         leadership.leading(2, null);

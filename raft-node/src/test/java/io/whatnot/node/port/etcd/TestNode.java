@@ -66,9 +66,6 @@ final class TestNode {
         do {
             tasks.runAll();
             scheduler.pass(0);
-            while (!log.askers.isEmpty()) {
-                log.askers.remove().accept(List.of());
-            }
             while (commits && !log.readers.isEmpty()) {
                 log.caughtUp();
             }

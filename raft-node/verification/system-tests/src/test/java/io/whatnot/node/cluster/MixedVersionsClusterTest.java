@@ -20,10 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of this version together with one that is as older software is, which supports the first feature level alone. */
+/** Nodes of this version together with one that is as older software is, which supports only the level of the previous release. */
 @Timeout(120)
 final class MixedVersionsClusterTest {
     private static final int OLD = 2;
+    private static final int PREVIOUS = FeatureLevel.PREVIOUS;
+    private static final int NEWEST = FeatureLevel.NEWEST;
     private static final int FEW_ENTRIES = 30;
     private static final int MANY_ENTRIES = 100_000;
 
@@ -42,21 +44,21 @@ final class MixedVersionsClusterTest {
     @Test
     void aClusterIsUpgradedByRollingAndRaisedWhenTheLastNodeIs() throws Exception {
         startWithAnOldNode(MANY_ENTRIES);
-        awaitFoundedAt(1);
+        awaitFoundedAt(PREVIOUS);
 
         writeThroughEveryNode("while one is old");
         for (int node = 0; node < 3; node++) {
-            WhatnotException refused = putIfPresentFails(node);
+            WhatnotException refused = theNewestLevelFails(node);
             assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED);
             assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-            assertThat(refused).hasMessageContaining("feature level 2");
+            assertThat(refused).hasMessageContaining("feature level " + NEWEST);
         }
         cluster.awaitSameState();
 
         assertThat(raiseFails())
-                .hasMessageContaining("the cluster stays at feature level 1")
-                .hasMessageMatching(
-                        "(?s).*(n3 .*|the leader, " + cluster.endpoint(OLD) + ",) supports levels up to 1.*");
+                .hasMessageContaining("the cluster stays at feature level " + PREVIOUS)
+                .hasMessageMatching("(?s).*(n3 .*|the leader, " + cluster.endpoint(OLD) + ",) supports levels up to "
+                        + PREVIOUS + ".*");
         cluster.stop(OLD);
         cluster.awaitLeader();
         assertThat(raiseFails())
@@ -66,36 +68,36 @@ final class MixedVersionsClusterTest {
         cluster.start(OLD);
         cluster.awaitLeader();
         try (NamespaceManager operator = cluster.connect("operator")) {
-            operator.admin().raiseLevel(2);
+            operator.admin().raiseLevel(NEWEST);
             assertThat(operator.nodes()).extracting(NodeStatus::levelMax).containsOnly(FeatureLevel.NEWEST);
         }
-        awaitFoundedAt(2);
+        awaitFoundedAt(NEWEST);
         writeThroughEveryNode("when none is");
-        putIfPresentThroughEveryNode();
+        useTheNewestLevelThroughEveryNode();
         cluster.awaitSameState();
     }
 
     @Test
     void oldSoftwareThatComesBackAfterTheRaiseStopsWithAClearWordAndHarmsNobody() throws Exception {
         startWithAnOldNode(MANY_ENTRIES);
-        awaitFoundedAt(1);
+        awaitFoundedAt(PREVIOUS);
         upgradeAndRaise();
 
         cluster.stop(OLD);
-        cluster.start(OLD, FeatureLevel.FIRST);
+        cluster.start(OLD, PREVIOUS);
 
         assertThat(theWordOfTheOldNode())
                 .contains("its version is too old for its cluster")
-                .contains("the cluster is raised to feature level 2")
-                .contains("supports levels up to 1")
-                .contains("start the node with a version that supports level 2");
+                .contains("the cluster is raised to feature level " + NEWEST)
+                .contains("supports levels up to " + PREVIOUS)
+                .contains("start the node with a version that supports level " + NEWEST);
         othersGoOnAndTheOldNodeComesBackUpgraded();
     }
 
     @Test
     void oldSoftwareThatIsSentASnapshotOfTheRaisedClusterStopsWithAClearWordToo() throws Exception {
         startWithAnOldNode(FEW_ENTRIES);
-        awaitFoundedAt(1);
+        awaitFoundedAt(PREVIOUS);
         upgradeAndRaise();
         cluster.stop(OLD);
         try (NamespaceManager writer = cluster.connect("writer")) {
@@ -104,11 +106,27 @@ final class MixedVersionsClusterTest {
             }
         }
 
-        cluster.start(OLD, FeatureLevel.FIRST);
+        cluster.start(OLD, PREVIOUS);
 
         assertThat(theWordOfTheOldNode())
-                .contains("its version is too old for its cluster: the image is of feature level 2");
+                .contains("its version is too old for its cluster: the image is of feature level " + NEWEST);
         othersGoOnAndTheOldNodeComesBackUpgraded();
+    }
+
+    @Test
+    void aClusterRisesToThePreviousReleaseByItselfWhenItsLastNodeIsUpgraded() throws Exception {
+        cluster = TestCluster.of(folder, 3, MANY_ENTRIES);
+        cluster.start(0);
+        cluster.start(1);
+        cluster.start(OLD, FeatureLevel.TWELFTH);
+        awaitFoundedAt(FeatureLevel.TWELFTH);
+
+        cluster.stop(OLD);
+        cluster.start(OLD, PREVIOUS);
+
+        awaitFoundedAt(PREVIOUS);
+        writeThroughEveryNode("after the rise");
+        cluster.awaitSameState();
     }
 
     @Test
@@ -120,7 +138,7 @@ final class MixedVersionsClusterTest {
 
         awaitFoundedAt(FeatureLevel.NEWEST);
         writeThroughEveryNode("when all are there");
-        putIfPresentThroughEveryNode();
+        useTheNewestLevelThroughEveryNode();
         cluster.awaitSameState();
     }
 
@@ -130,7 +148,7 @@ final class MixedVersionsClusterTest {
         cluster = TestCluster.of(folder, 3, snapshotEntries);
         cluster.start(0);
         cluster.start(1);
-        cluster.start(OLD, FeatureLevel.FIRST);
+        cluster.start(OLD, PREVIOUS);
         cluster.awaitLeader();
     }
 
@@ -147,9 +165,9 @@ final class MixedVersionsClusterTest {
         cluster.start(OLD);
         cluster.awaitLeader();
         try (NamespaceManager operator = cluster.connect("operator")) {
-            operator.admin().raiseLevel(2);
+            operator.admin().raiseLevel(NEWEST);
         }
-        awaitFoundedAt(2);
+        awaitFoundedAt(NEWEST);
     }
 
     private void writeThroughEveryNode(String text) throws Exception {
@@ -162,31 +180,29 @@ final class MixedVersionsClusterTest {
         }
     }
 
-    private void putIfPresentThroughEveryNode() throws Exception {
+    private void useTheNewestLevelThroughEveryNode() throws Exception {
         for (int node = 0; node < 3; node++) {
             try (NamespaceManager client = NamespaceManager.connect(cluster.endpoint(node))) {
                 Namespace shop = client.namespace("shop");
-                shop.put("/a/0", Value.of("present, by " + node), Put.with().ifPresent());
-                assertThat(shop.get("/a/0").map(e -> e.value().text())).contains("present, by " + node);
+                shop.registerUnique("/queue" + node, Value.of("x"), Put.with().ephemeral());
+                assertThat(shop.children("/queue" + node)).hasSize(1);
             }
-            WhatnotException refused = putIfPresentFails(node);
-            assertThat(refused.code()).isEqualTo(ErrorCode.NO_SUCH_ELEMENT);
         }
     }
 
-    private WhatnotException putIfPresentFails(int node) throws InterruptedException {
+    private WhatnotException theNewestLevelFails(int node) throws InterruptedException {
         try (NamespaceManager client = NamespaceManager.connect(cluster.endpoint(node))) {
             return catchThrowableOfType(
                     WhatnotException.class,
                     () -> client.namespace("shop")
-                            .put("/nobody/put/this", Value.of("x"), Put.with().ifPresent()));
+                            .registerUnique("/queue", Value.of("x"), Put.with().ephemeral()));
         }
     }
 
     private WhatnotException raiseFails() {
         try (NamespaceManager operator = cluster.connect("operator")) {
             WhatnotException refused = catchThrowableOfType(
-                    WhatnotException.class, () -> operator.admin().raiseLevel(2));
+                    WhatnotException.class, () -> operator.admin().raiseLevel(NEWEST));
             assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED);
             return refused;
         }

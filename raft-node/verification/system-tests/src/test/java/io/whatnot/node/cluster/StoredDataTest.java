@@ -14,6 +14,7 @@ import io.whatnot.client.Tls;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.image.ImageReader;
@@ -29,6 +30,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -80,9 +84,10 @@ final class StoredDataTest {
 
         try (WhatnotNode node = start(release, "rocksdb");
                 NamespaceManager client = connect()) {
+            awaitRaise(node);
             List<String> now = StateReport.of(client, release.hasAccessControl());
 
-            assertSameFacts(withoutTermAndSettings(now), withoutTermAndSettings(then));
+            assertSameFacts(withoutTermAndSettings(now), withoutTermAndSettings(raised(then)));
             assertThat(now).containsAll(StateReport.only(then, "setting"));
             assertThat(node.status().getTerm()).isGreaterThan(StateReport.number(then, "term"));
             assertThat(client.namespace(SampleData.IN_LOG)
@@ -196,9 +201,10 @@ final class StoredDataTest {
         try (WhatnotNode node = start(StoredNode.withKeys(data));
                 NamespaceManager client = connect();
                 EtcdCaller etcd = settings.etcdCaller()) {
+            awaitRaise(node);
             assertSameFacts(
                     withoutTermAndSettings(StateReport.withKeys(client, new SampleKeys(etcd))),
-                    withoutTermAndSettings(then));
+                    withoutTermAndSettings(raised(then)));
         }
     }
 
@@ -359,6 +365,25 @@ final class StoredDataTest {
         return report.stream()
                 .filter(line -> !line.startsWith("term ") && !line.startsWith("setting "))
                 .toList();
+    }
+
+    private static void awaitRaise(WhatnotNode node) {
+        await().until(() -> node.engine().state().level() >= FeatureLevel.PREVIOUS);
+        await().until(() -> StreamSupport.stream(
+                        node.engine().state().sessions().all().spliterator(), false)
+                .noneMatch(session -> session.value().name().equals("the leader")));
+    }
+
+    /** The report after the leader has opened a session, raised the level and closed the session, in a revision each. */
+    private static List<String> raised(List<String> report) {
+        long level = StateReport.number(report, "level");
+        long revision = StateReport.number(report, "revision");
+        List<String> after = new ArrayList<>(report);
+        if (level < FeatureLevel.PREVIOUS) {
+            Collections.replaceAll(after, "level " + level, "level " + FeatureLevel.PREVIOUS);
+            Collections.replaceAll(after, "revision " + revision, "revision " + (revision + 3));
+        }
+        return after;
     }
 
     private static void assertSameFacts(List<String> now, List<String> then) {
