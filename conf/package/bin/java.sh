@@ -83,7 +83,8 @@ huge_pages() {
 }
 
 # memory_limits ROOT: the memory limits of this process's control group and its parents, in bytes. ROOT is the folder with /proc and /sys.
-# A container sees its own group at the top, whatever path the kernel names.
+# A container sees its own group at the top, whatever path the kernel names. MaxRAMPercentage would size the heap, but not the space
+# for new objects, which would then leave a small container too little room for its state.
 memory_limits() {
   [ -r "$1/proc/self/cgroup" ] || return 0
   while IFS=: read -r _ controllers group; do

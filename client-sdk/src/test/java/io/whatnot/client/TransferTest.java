@@ -106,7 +106,7 @@ final class TransferTest {
     @Test
     void aLineThatCanNotBeReadIsNamedWithWhatIsWrong() {
         for (List<String> wrong : List.of(
-                List.of("{\"path\":\"/b", "invalid JSON"),
+                List.of("{\"path\":\"/b", "it is cut off"),
                 List.of("[]", "this is not a JSON object"),
                 List.of("{\"text\":\"x\"}", "the path is missing"),
                 List.of("{\"path\":\"/b\",\"colour\":\"red\"}", "unknown property colour"),

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
-/** Reads log levels from the file {@code log.properties} next to the node's configuration file. */
+/** Reads log levels from the file {@code log.properties} next to the node's configuration file. The simple logger itself reads only the class path. */
 final class LogLevels {
     private static final int BYTES_MAX = 1 << 20;
     private static final List<String> LEVELS = List.of("trace", "debug", "info", "warn", "error", "off");

@@ -128,7 +128,6 @@ public final class NodeMain {
     }
 
     private static void run(NodeConfig config, @Nullable ForcedQuorum quorum, Logger log) throws InterruptedException {
-        OutOfMemoryExit.install();
         CountDownLatch stop = new CountDownLatch(1);
         CompletableFuture<Integer> exitCode = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {

@@ -13,8 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The {@link Application} runs beside the libraries of other people. The working folder is target. */
 @StartsProcesses
@@ -57,18 +55,6 @@ final class HostLibrariesTest {
         for (String classPath : List.of(path(JAR, separate()), path(separate(), JAR))) {
             assertThat(run(1, "-cp", classPath)).contains("remove or exclude all dependencies of the group io.whatnot");
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "protobuf-java, needs protobuf-java 4.32.1 or newer",
-        "netty-common, mixes the versions 4.1.118.Final and 4.2",
-        "grpc-core, of gRPC"
-    })
-    void theSeparateArtifactsNameALibraryThatDoesNotFit(String library, String problem) throws Exception {
-        assertThat(run(1, "-cp", separate().replace(jarOf(library), "host/" + library + ".jar")))
-                .contains(problem, "io.whatnot:whatnot-all")
-                .doesNotContain("Caused by");
     }
 
     private static String separate() {

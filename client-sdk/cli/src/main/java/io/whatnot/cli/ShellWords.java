@@ -6,6 +6,7 @@ import java.util.List;
 /**
  * A line as the words that a POSIX shell would make of it: blanks separate them, single quotes keep everything, double quotes keep all but backslashes before
  * {@code "} and {@code \}, and a backslash elsewhere keeps the next character. Nothing else has a meaning. A word that begins with # begins a comment.
+ * JLine's parser has other rules for backslashes, so it would change the values in users' scripts.
  *
  * @param words without their quotes
  * @param lastStart where in the line the last word begins; the length of the line if it ends between words

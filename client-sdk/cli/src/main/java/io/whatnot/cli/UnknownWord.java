@@ -8,7 +8,7 @@ import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** A word that a command does not know, and what was probably meant. */
+/** A word that a command does not know, and what was probably meant. Picocli suggests only options with the same first letters. */
 final class UnknownWord {
     private UnknownWord() {}
 

@@ -30,6 +30,7 @@ import io.whatnot.cli.locks.TopCommand;
 import io.whatnot.cli.locks.WhyCommand;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.wire.BuildVersion;
+import io.whatnot.core.wire.SharedThreads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -63,6 +66,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
         versionProvider = Whatnot.Version.class,
         description = "The command-line client of Whatnot clusters.")
 public final class Whatnot {
+    /** A logger without references forgets its level. */
+    private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
+
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
@@ -127,7 +133,8 @@ public final class Whatnot {
         if (System.getProperty("org.slf4j.simpleLogger.defaultLogLevel") == null) {
             System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "error");
         }
-        Preloader.start();
+        SharedThreads.use(); // for good: a process that is about to exit need not wait for its threads
+        GRPC_LOG.setLevel(Level.OFF); // commands explain connection problems in their own words
         StandardOutput output = new StandardOutput();
         PrintWriter out = new PrintWriter(output, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
@@ -243,7 +250,6 @@ public final class Whatnot {
             if (connection.shell != null) {
                 Shell.refuseItsOptions(parsed);
             }
-            Preloader.await();
             return new CommandLine.RunLast().execute(parsed);
         }
 

@@ -28,6 +28,7 @@ final class SharedReadersTest {
     /** The readers themselves, and the classes that read what the system or the product has written. */
     private static final Set<String> ALLOWED = Set.of(
             "Inputs",
+            "LineReader",
             "BuildVersion",
             "CheckedFile",
             "Console",
@@ -36,8 +37,7 @@ final class SharedReadersTest {
             "ProcessUsage",
             "RememberedUsers",
             "SnapshotFiles",
-            "ThisProcess",
-            "TrialAuthority");
+            "ThisProcess");
 
     @Test
     void noOtherClassReadsFilesByItself() throws IOException {

@@ -70,7 +70,7 @@ final class UserInputTest {
         Files.writeString(folder.resolve("p.properties"), "namespace=shop\n", UTF_16);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Profile.read("p", folder))
-                .withMessageStartingWith(file + ", line 1: the text is UTF-16");
+                .withMessageStartingWith(file + ", line 1: the text is not UTF-8");
 
         StringWriter err = new StringWriter();
         PrintWriter printer = new PrintWriter(err, true);

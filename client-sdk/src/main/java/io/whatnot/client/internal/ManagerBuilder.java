@@ -32,6 +32,7 @@ import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.Leftovers;
+import io.whatnot.core.wire.Relocation;
 import io.whatnot.core.wire.SharedThreads;
 import io.whatnot.core.wire.ThisProcess;
 import io.whatnot.core.wire.Tokens;
@@ -242,31 +243,33 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 .distinct()
                 .toList();
         ClientOptions options = options(list, onRecovered);
-        return start(
-                ClassPath.Need.NETWORK,
-                () -> connect(
-                        new NettyChannels(checkedTls(), cluster, false),
-                        UnaryOperator.identity(),
-                        options,
-                        namespace -> {},
-                        () -> {}));
+        return start(() -> connect(
+                new NettyChannels(checkedTls(), cluster, false),
+                UnaryOperator.identity(),
+                options,
+                namespace -> {},
+                () -> {}));
     }
 
-    private static NamespaceManager start(ClassPath.Need need, Supplier<ClientManager> start) {
+    private static NamespaceManager start(Supplier<ClientManager> start) {
         Thread caller = Thread.currentThread();
         ClassLoader given = caller.getContextClassLoader();
         caller.setContextClassLoader(ClassPath.contextLoader()); // for the libraries, and the threads that begin here
         try {
-            return startWithThreads(need, start);
+            return startWithThreads(start);
         } finally {
             caller.setContextClassLoader(given);
         }
     }
 
-    private static NamespaceManager startWithThreads(ClassPath.Need need, Supplier<ClientManager> start) {
+    private static NamespaceManager startWithThreads(Supplier<ClientManager> start) {
         SharedThreads threads = SharedThreads.use();
         try {
-            ClientManager manager = ClassPath.checked(need, start);
+            ClassPath.requireOneWhatnot();
+            if (Relocation.isActive()) {
+                Relocation.configureNetty();
+            }
+            ClientManager manager = start.get();
             manager.afterClosing(threads::releaseAndWait);
             return manager;
         } catch (RuntimeException | Error e) {
@@ -289,7 +292,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
 
     @Override
     public NamespaceManager build() {
-        return start(ClassPath.Need.NODE, this::withNode);
+        return start(this::withNode);
     }
 
     private ClientManager withNode() {
@@ -406,7 +409,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     @Override
     public NamespaceManager local() {
         requireNoNode("local()");
-        return start(ClassPath.Need.LOCAL, this::withEngine);
+        return start(this::withEngine);
     }
 
     private ClientManager withEngine() {

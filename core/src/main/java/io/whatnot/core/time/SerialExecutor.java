@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks sequentially, in submission order, on the threads of another executor. If that executor rejects them, for
- * example because it has no thread, they stay queued and run when the next task is submitted.
+ * example because it has no thread, they stay queued and run when the next task is submitted. Guava's executor would drop such a task, and
+ * never yields its thread, which may be an event loop.
  */
 public final class SerialExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(SerialExecutor.class);

@@ -60,7 +60,9 @@ public final class ClusterSecret {
             throw new IllegalArgumentException("\"" + cluster + "\" can't be the name of a cluster: a name has 1 to 63"
                     + " characters of A-Z a-z 0-9 . _ - and starts with a letter or digit");
         }
-        CertifiedKey made = SelfSigned.create(cluster, from, until);
+        // The host name is for TLS libraries that can't do without one.
+        CertifiedKey made = CertificateMaker.create(
+                cluster, CertificateMaker.ofNodes(cluster, List.of("whatnot")), from, until, null);
         return new ClusterSecret(
                 cluster,
                 new SecretText(List.of(made.key()), made.chain()),

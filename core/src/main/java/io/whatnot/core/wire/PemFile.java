@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reads certificates and a private key from a PEM file (RFC 7468), as openssl and cert-manager write it. White space and
- * text outside the blocks are ignored, in any encoding. Each error names the file, and the command that converts it.
+ * text outside the blocks are ignored, in any encoding. The readers of the JDK and gRPC would refuse keys in PKCS #1 and SEC1, which
+ * cert-manager writes by default, and a file with both a key and a certificate.
  */
 public final class PemFile {
     private static final int BYTES_MAX = 4 << 20;
@@ -70,14 +71,16 @@ public final class PemFile {
         return new PemFile(file).key();
     }
 
+    /** One block, as {@link #certificates} and {@link #key} read it. */
+    static String block(String label, byte[] content) {
+        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
+        return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+    }
+
     private List<X509Certificate> certificates() throws IOException {
-        if (isPkcs12()) {
-            throw new IOException(file + " is PKCS #12, but must be PEM. Convert it: openssl pkcs12 -in " + file
-                    + " -nokeys -out NEW.pem");
-        }
         List<X509Certificate> found = new ArrayList<>();
         try {
-            if (isDer()) {
+            if (blocks.isEmpty()) {
                 found.addAll(parseCertificates(bytes));
             }
             for (Block block : blocks) {
@@ -87,8 +90,8 @@ public final class PemFile {
             }
         } catch (CertificateException e) {
             throw new IOException(
-                    file + " has an invalid certificate: " + e.getMessage() + ". Check that it is the right file:"
-                            + " openssl x509 -in " + file + " -noout -text",
+                    file + " has no valid certificate in PEM or DER: " + e.getMessage()
+                            + ". Check it: openssl x509 -in " + file + " -noout -text",
                     e);
         }
         if (found.isEmpty()) {
@@ -104,14 +107,6 @@ public final class PemFile {
     }
 
     private PrivateKey key() throws IOException {
-        if (isPkcs12()) {
-            throw new IOException(file + " is PKCS #12, but must be PEM. Convert it: openssl pkcs12 -in " + file
-                    + " -nocerts -nodes -out NEW.key");
-        }
-        if (isDer()) {
-            throw new IOException(file + " is DER, but a key must be PEM. Convert it: openssl pkey -inform DER -in "
-                    + file + " -out NEW.key");
-        }
         Block block = first("PRIVATE KEY").or(() -> first(".+ PRIVATE KEY")).orElseThrow(() -> lacks("PRIVATE KEY"));
         if (block.label.startsWith("ENCRYPTED") || block.body.contains(",ENCRYPTED")) {
             throw new IOException(file + " is encrypted, but a key must have no password. Decrypt it: openssl pkey -in "
@@ -173,30 +168,9 @@ public final class PemFile {
         }
     }
 
-    private boolean isDer() {
-        return blocks.isEmpty() && !Der.fields(bytes).isEmpty();
-    }
-
-    /** It begins with the version 3 (RFC 7292). Keys begin with 0 or 1, and certificates with a sequence. */
-    private boolean isPkcs12() {
-        if (!isDer()) {
-            return false;
-        }
-        Der.Value version = Der.fields(bytes).get(0);
-        return version.tag() == Der.INTEGER && version.content().length == 1 && version.content()[0] == 3;
-    }
-
     private IOException lacks(String label) {
-        if (!blocks.isEmpty()) {
-            return new IOException(file + " has no " + label + "; its first block is " + blocks.get(0).label
-                    + ". Check that it is the right file");
-        }
-        try {
-            Inputs.text(new ByteArrayInputStream(bytes), file.toString(), BYTES_MAX);
-        } catch (IOException | IllegalArgumentException notText) {
-            return new IOException(notText.getMessage(), notText);
-        }
         return new IOException(
-                file + " is not PEM: it lacks the line -----BEGIN " + label + "-----. Check that it is the right file");
+                file + " lacks the line -----BEGIN " + label + "-----. Check that it is the right file, saved"
+                        + " as PEM in UTF-8. Convert DER with openssl pkey, and PKCS #12 with openssl pkcs12");
     }
 }

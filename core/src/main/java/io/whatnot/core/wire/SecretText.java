@@ -71,10 +71,10 @@ record SecretText(List<PrivateKey> keys, List<X509Certificate> certificates) {
     /** The text that {@link #parse} reads. */
     String pem() {
         StringBuilder text = new StringBuilder();
-        keys.forEach(key -> text.append(block("PRIVATE KEY", key.getEncoded())));
+        keys.forEach(key -> text.append(PemFile.block("PRIVATE KEY", key.getEncoded())));
         try {
             for (X509Certificate certificate : certificates) {
-                text.append(block("CERTIFICATE", certificate.getEncoded()));
+                text.append(PemFile.block("CERTIFICATE", certificate.getEncoded()));
             }
         } catch (GeneralSecurityException e) {
             throw new AssertionError("a parsed certificate has an encoding", e);
@@ -126,10 +126,5 @@ record SecretText(List<PrivateKey> keys, List<X509Certificate> certificates) {
         } catch (GeneralSecurityException | RuntimeException e) {
             throw wrong(name, "has a CERTIFICATE that is damaged, or is not self-signed");
         }
-    }
-
-    private static String block(String label, byte[] content) {
-        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-        return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
     }
 }

@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The PEM files that a process uses for TLS: its own certificate with its key, and the authorities whose certificates it accepts.
- * The files are checked every ten seconds. New connections use what has changed; open connections stay as they are.
+ * The files are checked every ten seconds. New connections use what has changed; open connections stay as they are. gRPC's own
+ * reloading would take a new certificate with the old key, in the middle of a rotation, and reads fewer forms of keys.
  *
  * <p>A certificate of a node has the name {@code urn:whatnot:node:CLUSTER} among its subject alternative names, of type URI. Nodes
  * accept no other certificate from each other, so that the certificate of a client does not let it in as a node.

@@ -1,43 +1,37 @@
 package io.whatnot.core.wire;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.security.Key;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A private certificate authority in a folder, for trials and tests. It issues certificates with the JDK's {@code keytool}, and
- * writes them as the PEM files that nodes and clients read. Read access to the folder is enough to issue certificates
+ * A private certificate authority in a folder, for trials and tests. It writes certificates
+ * as the PEM files that nodes and clients read. Read access to the folder is enough to issue certificates
  * that the cluster accepts.
  */
 public final class TrialAuthority {
     private static final String AUTHORITY = "authority";
-    /** Backdates certificates by an hour, so that they are valid on a machine whose clock is slightly behind. */
-    private static final String NOW = "-1H";
 
     /** Not a secret, and protects nothing. A key store must have a password. */
-    private static final String PASSWORD = "whatnot-trial";
-
-    private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
+    private static final char[] PASSWORD = "whatnot-trial".toCharArray();
 
     private final Path folder;
-    private final Path store;
+    private final CertifiedKey own;
 
-    private TrialAuthority(Path folder) {
+    private TrialAuthority(Path folder, CertifiedKey own) {
         this.folder = folder;
-        this.store = folder.resolve("authority.p12");
+        this.own = own;
     }
 
     /**
@@ -46,22 +40,30 @@ public final class TrialAuthority {
      * @throws IOException if they can't be made or read
      */
     public static TrialAuthority in(Path folder) throws IOException {
-        TrialAuthority authority = new TrialAuthority(folder);
-        if (!Files.exists(authority.store)) {
-            Files.createDirectories(folder);
-            authority.generate(
-                    AUTHORITY,
-                    "CN=Whatnot trial authority",
-                    NOW,
-                    Duration.ofDays(3650),
-                    List.of(),
-                    "bc:critical=ca:true");
-            if (Files.getFileStore(folder).supportsFileAttributeView("posix")) {
-                Files.setPosixFilePermissions(authority.store, PosixFilePermissions.fromString("rw-------"));
+        Path file = folder.resolve("authority.p12");
+        try {
+            if (!Files.exists(file)) {
+                create(file);
             }
-            authority.write(folder.resolve("ca.pem"), "CERTIFICATE", authority.certificate(AUTHORITY));
+            KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD);
+            List<X509Certificate> chain = List.of((X509Certificate) store.getCertificate(AUTHORITY));
+            return new TrialAuthority(folder, new CertifiedKey(chain, (PrivateKey) store.getKey(AUTHORITY, PASSWORD)));
+        } catch (GeneralSecurityException e) {
+            throw new IOException(file + " can't be read: " + e.getMessage(), e);
         }
-        return authority;
+    }
+
+    private static void create(Path file) throws IOException, GeneralSecurityException {
+        CertifiedKey made =
+                make("Whatnot trial authority", CertificateMaker.OF_AUTHORITY, 0, Duration.ofDays(3650), null);
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry(AUTHORITY, made.key(), PASSWORD, made.chain().toArray(X509Certificate[]::new));
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        write(file.resolveSibling("ca.pem"), "CERTIFICATE", made.chain().get(0).getEncoded());
+        try (OutputStream out = Files.newOutputStream(createEmpty(file, "rw-------"))) {
+            store.store(out, PASSWORD);
+        }
     }
 
     /** The authority's own certificate, as PEM: the file that tells nodes and clients whom to trust. */
@@ -76,7 +78,7 @@ public final class TrialAuthority {
      * @throws IOException if it can't be made
      */
     public void issueForNodes(String name, String cluster, List<String> hosts, Duration validity) throws IOException {
-        issue(name, namesOfNodes(cluster, hosts), NOW, validity);
+        issueForNodes(name, cluster, hosts, 0, validity);
     }
 
     /**
@@ -86,18 +88,7 @@ public final class TrialAuthority {
      */
     public void issueForNodes(String name, String cluster, List<String> hosts, int validInDays, Duration validity)
             throws IOException {
-        issue(name, namesOfNodes(cluster, hosts), inDays(validInDays), validity);
-    }
-
-    private static String namesOfNodes(String cluster, List<String> hosts) {
-        String names = hosts.stream()
-                .map(host -> (host.matches("[0-9.]+|.*:.*") ? "ip:" : "dns:") + host)
-                .collect(Collectors.joining(","));
-        return "san=" + names + ",uri:" + TlsFiles.nodeName(cluster);
-    }
-
-    private static String inDays(int days) {
-        return String.format(Locale.ROOT, "%+dd", days);
+        issue(name, CertificateMaker.ofNodes(cluster, hosts), validInDays, validity);
     }
 
     /**
@@ -141,7 +132,7 @@ public final class TrialAuthority {
      * @throws IOException if it can't be made
      */
     public void issueForClient(String name, Duration validity) throws IOException {
-        issue(name, "eku=clientAuth", NOW, validity);
+        issueForClient(name, 0, validity);
     }
 
     /**
@@ -151,93 +142,45 @@ public final class TrialAuthority {
      * @throws IOException if it can't be made
      */
     public void issueForClient(String name, int validInDays, Duration validity) throws IOException {
-        issue(name, "eku=clientAuth", inDays(validInDays), validity);
+        issue(name, CertificateMaker.OF_CLIENT, validInDays, validity);
     }
 
-    private void issue(String name, String extension, String start, Duration validity) throws IOException {
+    private void issue(String name, String extension, int validInDays, Duration validity) throws IOException {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}") || name.equals(AUTHORITY) || name.equals("ca")) {
             throw new IllegalArgumentException(
                     "\"" + name + "\" can't be the name of a certificate here: use 1 to 63 of"
                             + " A-Z a-z 0-9 . _ @ - and start with a letter or digit; \"ca\" and \"authority\" are taken");
         }
-        if (has(name)) {
-            keytool(List.of("-delete", "-alias", name));
-        }
-        generate(name, "CN=" + name, start, validity, List.of("-signer", AUTHORITY), extension);
-        write(folder.resolve(name + ".pem"), "CERTIFICATE", certificate(name));
-        write(folder.resolve(name + ".key"), "PRIVATE KEY", key(name));
-    }
-
-    private void generate(
-            String alias, String subject, String start, Duration validity, List<String> signer, String extension)
-            throws IOException {
-        List<String> arguments = new ArrayList<>(
-                List.of("-genkeypair", "-alias", alias, "-keyalg", "EC", "-groupname", "secp256r1", "-dname", subject));
-        arguments.addAll(signer);
-        arguments.addAll(List.of("-startdate", start, "-validity", String.valueOf(Math.max(1, validity.toDays()))));
-        arguments.addAll(List.of("-ext", extension));
-        keytool(arguments);
-    }
-
-    private void keytool(List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-        command.add("-J-XX:TieredStopAtLevel=1"); // it ends before Java's second compiler has paid for its time
-        command.addAll(arguments);
-        command.addAll(List.of("-keystore", store.toString(), "-storetype", "PKCS12", "-storepass", PASSWORD));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        CertifiedKey made = make(name, extension, validInDays, validity, own);
         try {
-            if (process.waitFor() != 0) {
-                throw new IOException("keytool could not make a certificate: " + output.strip());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while keytool made a certificate", e);
-        }
-    }
-
-    private KeyStore read() throws IOException, GeneralSecurityException {
-        return KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
-    }
-
-    private boolean has(String alias) throws IOException {
-        try {
-            return read().containsAlias(alias);
+            write(
+                    folder.resolve(name + ".pem"),
+                    "CERTIFICATE",
+                    made.chain().get(0).getEncoded());
         } catch (GeneralSecurityException e) {
-            throw new IOException(store + " can't be read: " + e.getMessage(), e);
+            throw new AssertionError("a parsed certificate has an encoding", e);
         }
+        write(folder.resolve(name + ".key"), "PRIVATE KEY", made.key().getEncoded());
     }
 
-    private byte[] certificate(String alias) throws IOException {
-        try {
-            Certificate certificate = read().getCertificate(alias);
-            return certificate.getEncoded();
-        } catch (GeneralSecurityException e) {
-            throw new IOException(store + " can't be read: " + e.getMessage(), e);
-        }
-    }
-
-    private byte[] key(String alias) throws IOException {
-        try {
-            Key key = read().getKey(alias, PASSWORD.toCharArray());
-            return key.getEncoded();
-        } catch (GeneralSecurityException e) {
-            throw new IOException(store + " can't be read: " + e.getMessage(), e);
-        }
+    /** It begins an hour early, so that it is valid on a machine whose clock is slightly behind. */
+    private static CertifiedKey make(
+            String name, String extension, int validInDays, Duration validity, @Nullable CertifiedKey issuer) {
+        Instant from = Instant.now().plus(Duration.ofDays(validInDays).minusHours(1));
+        return CertificateMaker.create(name, extension, from, from.plus(validity), issuer);
     }
 
     /** Only the owner may read a key. */
-    private void write(Path file, String kind, byte[] content) throws IOException {
-        Files.deleteIfExists(file);
-        if (Files.getFileStore(folder).supportsFileAttributeView("posix")) {
-            String rights = kind.equals("CERTIFICATE") ? "rw-r--r--" : "rw-------";
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(rights)));
-        }
+    private static void write(Path file, String kind, byte[] content) throws IOException {
         Files.writeString(
-                file,
-                "-----BEGIN " + kind + "-----\n" + PEM.encodeToString(content) + "\n-----END " + kind + "-----\n",
-                StandardCharsets.US_ASCII);
+                createEmpty(file, kind.equals("CERTIFICATE") ? "rw-r--r--" : "rw-------"),
+                PemFile.block(kind, content));
+    }
+
+    private static Path createEmpty(Path file, String rights) throws IOException {
+        Files.deleteIfExists(file);
+        return file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(rights)))
+                : file;
     }
 }

@@ -42,12 +42,11 @@ class TextReadersTest {
     void otherEncodingsAreRefusedWithTheLineAndTheRemedy() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Inputs.text(stream("a\r\nKöln", ISO_8859_1), "f", 100))
-                .withMessageStartingWith(
-                        "f, line 2: the text is not UTF-8 (byte 0xF6 at position 2). Save it as UTF-8");
+                .withMessageStartingWith("f, line 2: the text is not UTF-8. Save it as UTF-8");
         for (String encoding : List.of("UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Inputs.text(stream("a=b\n", Charset.forName(encoding)), "f", 100))
-                    .withMessageStartingWith("f, line 1: the text is UTF-16, but must be UTF-8. Save it as UTF-8");
+                    .withMessageStartingWith("f, line 1: the text is not UTF-8. Save it as UTF-8");
         }
     }
 

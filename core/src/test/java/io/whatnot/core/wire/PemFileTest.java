@@ -74,15 +74,15 @@ final class PemFileTest {
     @CsvSource({
         "ec.pem, encrypted.key, 'encrypted.key is encrypted', openssl pkey -in",
         "ec.pem, encrypted-sec1.key, 'encrypted-sec1.key is encrypted', openssl pkey -in",
-        "ec.pem, key.der, 'key.der is DER', openssl pkey -inform DER",
-        "ec.pem, both.p12, 'both.p12 is PKCS #12', -nocerts",
-        "both.p12, ec.key, 'both.p12 is PKCS #12', -nokeys",
-        "key.der, ec.key, 'key.der has an invalid certificate', openssl x509",
+        "ec.pem, key.der, 'key.der lacks the line', openssl pkey",
+        "ec.pem, both.p12, 'both.p12 lacks the line', openssl pkcs12",
+        "both.p12, ec.key, 'both.p12 has no valid certificate', openssl x509",
+        "key.der, ec.key, 'key.der has no valid certificate', openssl x509",
         "ec.pem, rsa.key, 'rsa.key does not belong to the certificate', -pubkey",
         "rsa.pem, ed25519.key, 'ed25519.key does not belong to the certificate', -pubkey",
-        "ec.key, ec.pem, 'ec.key has no CERTIFICATE', its first block is PRIVATE KEY",
-        "ec.pem, ec.pem, 'ec.pem has no PRIVATE KEY', its first block is CERTIFICATE",
-        "ec.pem, make.sh, 'make.sh is not PEM', BEGIN PRIVATE KEY",
+        "ec.key, ec.pem, 'ec.key lacks the line', BEGIN CERTIFICATE",
+        "ec.pem, ec.pem, 'ec.pem lacks the line', BEGIN PRIVATE KEY",
+        "ec.pem, make.sh, 'make.sh lacks the line', BEGIN PRIVATE KEY",
         "ec.pem, missing.key, missing.key, no such file"
     })
     void anErrorNamesTheFileAndTheWayOut(String certificate, String key, String what, String help) {
@@ -105,7 +105,7 @@ final class PemFileTest {
         assertKeyRefused(write(key.substring(0, 100)), "is cut short");
         assertKeyRefused(write(key.replaceFirst("\n", "\n!")), "not Base64");
         assertKeyRefused(write("x".repeat(5 << 20)), "larger than the limit of 4 MiB");
-        assertKeyRefused(Files.writeString(folder.resolve("wide.key"), key, UTF_16), "Save it as UTF-8");
+        assertKeyRefused(Files.writeString(folder.resolve("wide.key"), key, UTF_16), "as PEM in UTF-8");
 
         String[] parts = key.split("-----\n|\n-----", -1);
         byte[] der = Base64.getMimeDecoder().decode(parts[1]);

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a configuration from file, environment and flags, and reports all its problems at once. */
+/** Builds a configuration from file, environment and flags, and reports all its problems at once. Picocli would stop at the first, and every application with a node would get its jar. */
 public final class ConfigReader {
     private static final Set<Setting> EMPTY_IS_WRONG = EnumSet.of(Setting.CLUSTER, Setting.NODE, Setting.DATA);
 

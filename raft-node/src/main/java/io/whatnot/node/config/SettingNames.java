@@ -43,6 +43,6 @@ final class SettingNames {
     }
 
     private static int distance(String known, String key) {
-        return Typos.withSwaps(known.toLowerCase(Locale.ROOT), key.toLowerCase(Locale.ROOT));
+        return Typos.between(known.toLowerCase(Locale.ROOT), key.toLowerCase(Locale.ROOT));
     }
 }

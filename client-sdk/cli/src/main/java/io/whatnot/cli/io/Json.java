@@ -21,7 +21,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /**
  * What commands show, as JSON in one line. Records are objects with the names of their components; what is absent is left out; ids of leases are
- * text, as {@code admin revoke} takes them; values are as in an export, {@code text} or {@code base64}.
+ * text, as {@code admin revoke} takes them; values are as in an export, {@code text} or {@code base64}. Jackson's databind would have to be loaded at each start of the command line.
  */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();

@@ -4,6 +4,8 @@ import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import tools.jackson.core.Base64Variants;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -14,7 +16,7 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 
-/** A backup line: a JSON object of strings, integers and booleans. The first property gives the line's kind. */
+/** A line of a backup or an export: a JSON object of strings, integers and booleans. The first property gives the line's kind. */
 final class BackupLine {
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -68,6 +70,8 @@ final class BackupLine {
             properties.forEach((name, value) -> {
                 if (value instanceof Boolean truth) {
                     json.writeBooleanProperty(name, truth);
+                } else if (value instanceof byte[] bytes) {
+                    json.writeBinaryProperty(name, bytes);
                 } else if (value instanceof Number number) {
                     json.writeNumberProperty(name, number.longValue());
                 } else {
@@ -88,7 +92,7 @@ final class BackupLine {
         BackupLine parsed = new BackupLine();
         try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), line)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("a JSON object was expected");
+                throw new IllegalArgumentException("this is not a JSON object");
             }
             while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = json.currentName();
@@ -109,7 +113,7 @@ final class BackupLine {
         } catch (UnexpectedEndOfInputException e) {
             throw new IllegalArgumentException("it is cut off, so the file is not complete", e);
         } catch (JacksonException e) {
-            throw new IllegalArgumentException("no JSON: " + e.getOriginalMessage(), e);
+            throw new IllegalArgumentException("invalid JSON: " + e.getOriginalMessage(), e);
         }
         if (parsed.properties.isEmpty()) {
             throw new IllegalArgumentException("the object is empty");
@@ -135,12 +139,25 @@ final class BackupLine {
         return properties.keySet().iterator().next();
     }
 
+    Set<String> names() {
+        return properties.keySet();
+    }
+
     boolean has(String name) {
         return properties.containsKey(name);
     }
 
     String text(String name) {
         return value(name, String.class, "text");
+    }
+
+    byte[] bytes(String name) {
+        String text = text(name);
+        try {
+            return Base64Variants.getDefaultVariant().decode(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(name + " is not Base64: " + e.getMessage(), e);
+        }
     }
 
     long number(String name) {

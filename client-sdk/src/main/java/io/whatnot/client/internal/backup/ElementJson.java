@@ -5,20 +5,12 @@ import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.Key;
 import io.whatnot.core.model.KeyPaths;
 import io.whatnot.core.model.Value;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.StreamReadFeature;
-import tools.jackson.core.json.JsonFactory;
 
 /**
  * An element as a JSON object. The properties are {@code path}, the value if there is one ({@code text}, or
@@ -35,43 +27,24 @@ record ElementJson(
         Value value,
         long ttlMillis,
         @Nullable Key key) {
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
+    private static final Set<String> PROPERTIES = Set.of("path", "key", "text", "base64", "contentType", "ttl");
 
     static ElementJson ofKey(Key key, Value value) {
         return new ElementJson(KeyPaths.deciding(key), value, 0, key);
     }
 
     String toJson() {
-        StringWriter line = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
-            json.writeStartObject();
-            if (key == null) {
-                json.writeStringProperty("path", path.toString());
-            } else {
-                json.writeBinaryProperty("key", key.array());
+        BackupLine line = key == null ? BackupLine.of("path", path) : BackupLine.of("key", key.array());
+        if (!value.equals(Value.NONE)) {
+            // With escapes, more text might not fit into a line.
+            boolean isLarge = key != null || value.size() > ElementCommand.VALUE_BYTES_MAX;
+            String text = isLarge ? null : textOrNull(value.bytes());
+            line.with(text == null ? "base64" : "text", text == null ? value.bytes() : text);
+            if (!value.contentType().isEmpty()) {
+                line.with("contentType", value.contentType());
             }
-            if (!value.equals(Value.NONE)) {
-                // With escapes, more text might not fit into a line.
-                boolean isLarge = key != null || value.size() > ElementCommand.VALUE_BYTES_MAX;
-                String text = isLarge ? null : textOrNull(value.bytes());
-                if (text == null) {
-                    json.writeName("base64");
-                    json.writeBinary(value.bytes());
-                } else {
-                    json.writeStringProperty("text", text);
-                }
-                if (!value.contentType().isEmpty()) {
-                    json.writeStringProperty("contentType", value.contentType());
-                }
-            }
-            if (ttlMillis != 0) {
-                json.writeNumberProperty("ttl", ttlMillis);
-            }
-            json.writeEndObject();
         }
-        return line.toString();
+        return (ttlMillis == 0 ? line : line.with("ttl", ttlMillis)).toJson();
     }
 
     private static @Nullable String textOrNull(byte[] bytes) {
@@ -90,44 +63,24 @@ record ElementJson(
      *
      * @throws IllegalArgumentException if the line is not a valid element
      */
-    static ElementJson parse(String line) {
-        String path = null;
-        Key key = null;
-        byte[] bytes = null;
-        String contentType = null;
-        long ttlMillis = 0;
-        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), line)) {
-            if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("this is not a JSON object");
+    static ElementJson parse(String text) {
+        BackupLine line = BackupLine.parse(text);
+        for (String name : line.names()) {
+            if (!PROPERTIES.contains(name)) {
+                throw new IllegalArgumentException(
+                        "unknown property " + name + "; the properties are path, text, base64, contentType, ttl");
             }
-            while (json.nextToken() == JsonToken.PROPERTY_NAME) {
-                String name = json.currentName();
-                JsonToken token = json.nextToken();
-                boolean number = name.equals("ttl");
-                if (token != (number ? JsonToken.VALUE_NUMBER_INT : JsonToken.VALUE_STRING)) {
-                    throw new IllegalArgumentException(name + (number ? " is not a whole number" : " is not text"));
-                }
-                if (bytes != null && (name.equals("text") || name.equals("base64"))) {
-                    throw new IllegalArgumentException("both text and base64 are set; use one of them");
-                }
-                switch (name) {
-                    case "path" -> path = json.getString();
-                    case "key" -> key = Key.wrap(json.getBinaryValue());
-                    case "text" -> bytes = whole(name, json.getString()).getBytes(StandardCharsets.UTF_8);
-                    case "base64" -> bytes = json.getBinaryValue();
-                    case "contentType" -> contentType = whole(name, json.getString());
-                    case "ttl" -> ttlMillis = json.getLongValue();
-                    default ->
-                        throw new IllegalArgumentException("unknown property " + name
-                                + "; the properties are path, text, base64, contentType, ttl");
-                }
-            }
-            if (json.nextToken() != null) {
-                throw new IllegalArgumentException("there is more text after the object");
-            }
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException("invalid JSON: " + e.getOriginalMessage(), e);
         }
+        if (line.has("text") && line.has("base64")) {
+            throw new IllegalArgumentException("both text and base64 are set; use one of them");
+        }
+        String path = line.has("path") ? line.text("path") : null;
+        Key key = line.has("key") ? Key.wrap(line.bytes("key")) : null;
+        byte[] bytes = line.has("text")
+                ? whole("text", line.text("text")).getBytes(StandardCharsets.UTF_8)
+                : line.has("base64") ? line.bytes("base64") : null;
+        String contentType = line.has("contentType") ? whole("contentType", line.text("contentType")) : null;
+        long ttlMillis = line.has("ttl") ? line.number("ttl") : 0;
         if (path == null && key == null) {
             throw new IllegalArgumentException("the path is missing");
         }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks a data source for one connection. A request may block for minutes, so each has its own thread, and further ones follow
- * while none has an answer. The first answer wins, and later ones go back at once.
+ * while none has an answer. The first answer wins, and later ones go back at once. With one request at a time, a pool whose
+ * connections have gone silent in a failover would test them one after another, and the fence would stop the cluster meanwhile.
  */
 final class ConnectionRequests {
     private static final int REQUESTS_MAX = 128;

@@ -19,7 +19,7 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 
-/** A JSON value. As in Kubernetes' API, a property that is missing or null reads as an empty one. */
+/** A JSON value. As in Kubernetes' API, a property that is missing or null reads as an empty one. A library's tree would keep whole lists of pods, which can be larger than the application's free heap. */
 record Json(String text, Map<String, Json> properties, List<Json> items) {
     static final Json MISSING = new Json("", Map.of(), List.of());
 

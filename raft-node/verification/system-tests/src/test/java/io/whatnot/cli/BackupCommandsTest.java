@@ -163,7 +163,7 @@ final class BackupCommandsTest {
                 assertThat(ran.code).isEqualTo(WRONG_USAGE);
             }
             Files.write(file(), new byte[] {(byte) 0xff, (byte) 0xfe});
-            assertThat(run(cluster, "restore").out).startsWith("line 1: the text is UTF-16, but must be UTF-8");
+            assertThat(run(cluster, "restore").out).startsWith("line 1: the text is not UTF-8");
             Files.delete(file());
             assertThat(run(cluster, "restore")).isEqualTo(new Ran(FAILED, file() + ": no such file\n"));
             try (NamespaceManager whatnot = NamespaceManager.connect(cluster.endpoints())) {

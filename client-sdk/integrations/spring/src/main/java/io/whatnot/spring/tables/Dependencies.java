@@ -2,6 +2,7 @@ package io.whatnot.spring.tables;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.whatnot.cache.internal.SqlTokens;
 import io.whatnot.spring.cache.NamedCache;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.whatnot.spring.tables;
 
+import io.whatnot.cache.internal.SqlTokens;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;

@@ -9,7 +9,7 @@ public final class Spelling {
 
     /** The number of typos between two names. Case and punctuation don't count. */
     public static int distance(String one, String other) {
-        return Typos.withSwaps(lettersOf(one), lettersOf(other));
+        return Typos.between(lettersOf(one), lettersOf(other));
     }
 
     private static String lettersOf(String name) {

@@ -1,5 +1,6 @@
 package io.whatnot.spring.tables;
 
+import io.whatnot.cache.internal.SqlTokens;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,5 +1,6 @@
 package io.whatnot.spring.tables;
 
+import io.whatnot.cache.internal.SqlTokens;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

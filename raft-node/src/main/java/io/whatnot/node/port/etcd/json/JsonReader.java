@@ -24,8 +24,8 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads a request from protobuf's mapping to JSON. Protobuf's own reader first builds a tree of any size, and an embedded
- * node does not have its library.
+ * Reads a request from protobuf's mapping to JSON. Protobuf's own reader first builds a tree, so a request of 3 MiB could take
+ * a node's heap. It also reads a misspelt constant as the default if it ignores unknown fields, as etcd's clients need.
  */
 final class JsonReader {
     /** Protobuf's limit for its binary form. */

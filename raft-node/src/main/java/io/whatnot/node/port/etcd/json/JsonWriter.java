@@ -15,7 +15,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Writes replies as etcd does: names as in the messages, 64-bit numbers as strings, bytes in base64, no defaults. */
+/** Writes replies as etcd does: names as in the messages, 64-bit numbers as strings, bytes in base64, no defaults. Protobuf's printer would copy a large answer several times. */
 final class JsonWriter {
     private static final JsonFactory JSON = new JsonFactory();
 

@@ -2,6 +2,7 @@ package io.whatnot.hibernate.internal.admission;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.whatnot.cache.internal.SqlTokens;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -20,12 +21,6 @@ import java.util.stream.Collectors;
  */
 public record SqlText(Set<String> names, boolean writes, boolean locks, boolean isChanging, boolean readsOnlyItsRow) {
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$]++");
-    private static final Pattern QUOTED =
-            Pattern.compile("'[^']*+'?|\"([^\"]*+)\"?|`([^`]*+)`?|--[^\\r\\n]*+|/\\*.*?(?:\\*/|\\z)", Pattern.DOTALL);
-
-    /** Databases differ in where a string or a comment with one of these ends. Comments can also be nested. */
-    private static final Pattern DIALECT = Pattern.compile("[$#\\[\\\\]|//|--\\S|/\\*m?!|\\bq'");
-
     private static final Pattern CALL = ofWords("(?<![\\w$])([\\w$]++)\"?\\s*+\\(");
     private static final Pattern LOCK =
             ofWords("\\b(for\\s++(no\\s++key\\s++|key\\s++)?(update|share)|lock\\s++in|updlock|holdlock)\\b");
@@ -96,15 +91,9 @@ public record SqlText(Set<String> names, boolean writes, boolean locks, boolean 
         String lower = sql.toLowerCase(Locale.ROOT);
         Set<String> names =
                 WORD.matcher(lower).results().map(MatchResult::group).collect(Collectors.toCollection(HashSet::new));
-        String code = QUOTED.matcher(lower).replaceAll(quoted -> {
-            String name = quoted.group(1) != null ? quoted.group(1) : quoted.group(2);
-            if (name == null) {
-                return " ";
-            }
-            names.add(name);
-            return '"' + name.replaceAll("[^\\p{L}\\p{N}]", "_") + '"';
-        });
-        boolean mayHideCode = DIALECT.matcher(lower).find() || lower.indexOf("/*") != lower.lastIndexOf("/*");
+        SqlTokens tokens = SqlTokens.ofCode(sql);
+        String code = codeOf(tokens, names);
+        boolean mayHideCode = tokens.isAmbiguous() || sql.contains("["); // SQL Server's quotes
         Predicate<Pattern> has = pattern -> pattern.matcher(code).find()
                 || (mayHideCode && pattern.matcher(lower).find());
         boolean isChanging = has.test(CHANGING);
@@ -117,5 +106,21 @@ public record SqlText(Set<String> names, boolean writes, boolean locks, boolean 
                         && !names.contains("select")
                         && !code.contains("@")
                         && CALL.matcher(code).results().allMatch(call -> PURE.contains(call.group(1))));
+    }
+
+    /** The text without literals and comments. It adds the quoted names to the others, and leaves each as one word. */
+    private static String codeOf(SqlTokens tokens, Set<String> names) {
+        StringBuilder code = new StringBuilder();
+        while (tokens.next()) {
+            code.append(tokens.followsGap() || tokens.kind() == SqlTokens.Kind.LITERAL ? " " : "")
+                    .append(tokens.code());
+            if (tokens.kind() == SqlTokens.Kind.QUOTED_NAME) {
+                names.add(tokens.text());
+                code.append('"')
+                        .append(tokens.text().replaceAll("[^\\p{L}\\p{N}]", "_"))
+                        .append('"');
+            }
+        }
+        return code.toString();
     }
 }

@@ -1,5 +1,10 @@
 package io.whatnot.core.wire;
 
+import java.net.UnknownHostException;
+import java.net.InetAddress;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -20,34 +25,59 @@ import java.util.Locale;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Makes a key and a self-signed certificate for the nodes of a cluster (RFC 5280, section 4.1). The JDK has no API for
- * this, and its {@code keytool} would write the key to a file.
+ * Makes a key with its certificate (RFC 5280, section 4.1). The JDK has no API for this, and its {@code keytool} would write the key
+ * of a secret to a file.
  */
-final class SelfSigned {
-    /** A host name for TLS libraries that can't do without one. */
-    private static final String HOST = "whatnot";
+final class CertificateMaker {
+    /** Extensions: the critical basic constraint of an authority, and the extended key usage of a client. */
+    static final String OF_AUTHORITY = "300f0603551d130101ff040530030101ff";
+
+    static final String OF_CLIENT = "30130603551d25040c300a06082b06010505070302";
 
     private static final int BIT_STRING = 0x03;
     private static final int UTC_TIME = 0x17;
     private static final int GENERALIZED_TIME = 0x18;
     private static final int DNS_NAME = 0x82;
     private static final int URI = 0x86;
+    private static final int IP_ADDRESS = 0x87;
     private static final int EXTENSIONS = 0xA3;
 
     private static final String VERSION_3 = "a003020102";
     private static final String ECDSA_WITH_SHA256 = "300a06082a8648ce3d040302";
     private static final String SUBJECT_ALTERNATIVE_NAME = "0603551d11";
 
-    private SelfSigned() {}
+    private CertificateMaker() {}
 
-    static CertifiedKey create(String cluster, Instant from, Instant until) {
+    /** The extension with the names of a cluster's nodes. */
+    static String ofNodes(String cluster, List<String> hosts) {
+        Stream<byte[]> uri = Stream.of(Der.encode(URI, ascii(TlsFiles.nodeName(cluster))));
+        byte[][] names = Stream.concat(hosts.stream().map(CertificateMaker::host), uri).toArray(byte[][]::new);
+        byte[] value = Der.encode(Der.OCTET_STRING, Der.encode(Der.SEQUENCE, names));
+        return HexFormat.of().formatHex(Der.encode(Der.SEQUENCE, hex(SUBJECT_ALTERNATIVE_NAME), value));
+    }
+
+    private static byte[] host(String host) {
+        try {
+            if (host.matches("[0-9.]+|[0-9a-fA-F.]*:[0-9a-fA-F:.]*")) {
+                return Der.encode(IP_ADDRESS, InetAddress.getByName(host).getAddress());
+            } else if (host.matches("[A-Za-z0-9*._-]+")) {
+                return Der.encode(DNS_NAME, ascii(host));
+            }
+        } catch (UnknownHostException noAddress) {
+            // refused below
+        }
+        throw new IllegalArgumentException("\"" + host + "\" is neither a host name nor an IP address; write it without a port");
+    }
+
+    /** @param issuer null for a self-signed certificate */
+    static CertifiedKey create(String name, String extension, Instant from, Instant until, @Nullable CertifiedKey issuer) {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair keys = generator.generateKeyPair();
-            byte[] content = content(cluster, keys, from, until);
+            byte[] content = content(name, extension, keys, from, until, issuer);
             Signature signature = Signature.getInstance("SHA256withECDSA");
-            signature.initSign(keys.getPrivate());
+            signature.initSign(issuer == null ? keys.getPrivate() : issuer.key());
             signature.update(content);
             byte[] encoded = Der.encode(
                     Der.SEQUENCE,
@@ -62,26 +92,23 @@ final class SelfSigned {
         }
     }
 
-    private static byte[] content(String cluster, KeyPair keys, Instant from, Instant until) {
+    private static byte[] content(String name, String extension, KeyPair keys, Instant from, Instant until, @Nullable CertifiedKey issuer) {
         byte[] serial = new byte[16];
         new SecureRandom().nextBytes(serial);
         serial[0] = 1; // positive, and without a leading zero
         // Other libraries find an authority by its subject, so the two of a rotation must differ.
-        byte[] subject =
-                new X500Principal("CN=" + cluster + ",OU=" + HexFormat.of().formatHex(serial)).getEncoded();
-        byte[] names = Der.encode(
-                Der.SEQUENCE, Der.encode(URI, ascii(TlsFiles.nodeName(cluster))), Der.encode(DNS_NAME, ascii(HOST)));
-        byte[] extension = Der.encode(Der.SEQUENCE, hex(SUBJECT_ALTERNATIVE_NAME), Der.encode(Der.OCTET_STRING, names));
+        String unit = issuer == null ? ",OU=" + HexFormat.of().formatHex(serial) : "";
+        byte[] subject = new X500Principal("CN=" + name + unit).getEncoded();
         return Der.encode(
                 Der.SEQUENCE,
                 hex(VERSION_3),
                 Der.encode(Der.INTEGER, serial),
                 hex(ECDSA_WITH_SHA256),
-                subject,
+                issuer == null ? subject : issuer.chain().get(0).getSubjectX500Principal().getEncoded(),
                 Der.encode(Der.SEQUENCE, time(from), time(until)),
                 subject,
                 keys.getPublic().getEncoded(),
-                Der.encode(EXTENSIONS, Der.encode(Der.SEQUENCE, extension)));
+                Der.encode(EXTENSIONS, Der.encode(Der.SEQUENCE, hex(extension))));
     }
 
     /** Years before 2050 must have two digits. */

@@ -1,4 +1,4 @@
-package io.whatnot.spring.tables;
+package io.whatnot.cache.internal;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +8,8 @@ import java.util.Locale;
  * Reads SQL of any dialect from left to right, and keeps only the current token. Where dialects disagree on the end of a literal or a
  * comment, it goes on as the standard says, and reports the text as {@linkplain #isAmbiguous ambiguous}.
  */
-final class SqlTokens {
-    enum Kind {
+public final class SqlTokens {
+    public enum Kind {
         WORD,
         QUOTED_NAME,
         LITERAL,
@@ -24,6 +24,7 @@ final class SqlTokens {
     private int position;
     private boolean isInStatement;
     private boolean isAmbiguous;
+    private boolean followsGap;
     private Kind kind = Kind.SYMBOL;
     private String text = "";
 
@@ -32,16 +33,16 @@ final class SqlTokens {
         this.isRaw = isRaw;
     }
 
-    static SqlTokens ofCode(String sql) {
+    public static SqlTokens ofCode(String sql) {
         return new SqlTokens(sql, false);
     }
 
-    static SqlTokens ofAllText(String sql) {
+    public static SqlTokens ofAllText(String sql) {
         return new SqlTokens(sql, true);
     }
 
     /** The words of a name, which any text has that mentions it. */
-    static List<String> wordsOf(String name) {
+    public static List<String> wordsOf(String name) {
         List<String> words = new ArrayList<>();
         for (SqlTokens tokens = ofAllText(name); tokens.next(); ) {
             if (tokens.kind == Kind.WORD) {
@@ -51,31 +52,38 @@ final class SqlTokens {
         return words;
     }
 
-    Kind kind() {
+    public Kind kind() {
         return kind;
     }
 
     /** In lower case and without quotes; empty for a literal. */
-    String text() {
+    public String text() {
         return text;
     }
 
-    boolean isName() {
+    public boolean isName() {
         return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
     }
 
     /** The text of a word or a symbol, and otherwise one that equals neither. */
-    String code() {
+    public String code() {
         return kind == Kind.WORD || kind == Kind.SYMBOL ? text : "";
     }
 
-    boolean isAmbiguous() {
+    /** Whether a blank or a comment comes before it. */
+    public boolean followsGap() {
+        return followsGap;
+    }
+
+    public boolean isAmbiguous() {
         return isAmbiguous;
     }
 
     /** Returns false at the end. */
-    boolean next() {
+    public boolean next() {
+        int end = position;
         skipBlanksAndComments();
+        followsGap = position > end;
         if (position >= sql.length()) {
             return false;
         }
