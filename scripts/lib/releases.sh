@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The releases that today's code must stay compatible with. Source this file after common.sh.
+# The releases. The data of all must open, and the programs and nodes of the latest must keep working. Source this file after common.sh.
 : "${root:?source common.sh first}"
 
 # The commits of all releases, oldest first. The tests read this line too.
@@ -12,7 +12,7 @@ built_release() {
   local parent=${WHATNOT_RELEASES_DIR:-$root/target/releases}
   if [ ! -f "$parent/$1/built" ]; then
     mkdir -p "$parent"
-    # Each release has its own lock, so several can be built side by side. Systems without flock (macOS) don't wait.
+    # Systems without flock (macOS) don't wait.
     (
       ! command -v flock >/dev/null || flock 9
       build_release "$1" "$parent/$1"
@@ -21,21 +21,8 @@ built_release() {
   echo "$parent/$1"
 }
 
-# build_releases COMMIT...: builds those that are missing, side by side.
-build_releases() {
-  local commit build builds=() failed=0
-  for commit; do
-    built_release "$commit" >/dev/null &
-    builds+=($!)
-  done
-  for build in "${builds[@]}"; do
-    wait "$build" || failed=1
-  done
-  return $failed
-}
-
 build_release() {
-  local commit=$1 folder=$2 modules=()
+  local commit=$1 folder=$2
   [ ! -f "$folder/built" ] || return 0 # another process has built it while we waited
   git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null ||
     die "The release $commit is not in the history of $root. Use a full clone, or run: git fetch --unshallow"
@@ -44,10 +31,7 @@ build_release() {
   mkdir -p "$folder"
   # Its tests take as long to compile as its programs, and nothing here runs them.
   git -C "$root" archive "$commit" -- . ':(glob,exclude)**/src/test/**' | tar -x -C "$folder" || return
-  # The first release runs its static analysis even without tests. That takes longer than the compiler, and changes no class.
-  sed -i.original '/-Xplugin:ErrorProne/d' "$folder/pom.xml"
-  [ ! -f "$folder/conf/package/pom.xml" ] || modules=(-pl '!conf/package')
-  if ! (cd "$folder" && MAVEN_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseParallelGC' ./mvnw -B -ntp ${modules[@]+"${modules[@]}"} -DskipTests \
+  if ! (cd "$folder" && MAVEN_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseParallelGC' ./mvnw -B -ntp -pl '!conf/package' -DskipTests \
     -Dspotless.check.skip -Denforcer.skip -Dmaven.source.skip package) >"$folder.log" 2>&1; then
     tail -n 40 "$folder.log"
     die "The release $commit could not be built; the whole log is $folder.log"

@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -33,7 +32,7 @@ public interface Admin {
      * Enables or disables deadlock detection for a namespace; it is enabled by default. If it is disabled, requests in a deadlock
      * wait until they time out. A deadlock across several namespaces is broken if detection is enabled in one of them. When you
      * enable it, the cluster breaks existing deadlocks: the youngest request of each fails. NO_SUCH_NAMESPACE if the namespace
-     * does not exist; UNSUPPORTED below feature level 8. {@link NamespaceManager#namespaces} returns the current setting.
+     * does not exist. {@link NamespaceManager#namespaces} returns the current setting.
      */
     void deadlockBreak(String namespace, boolean on) throws InterruptedException;
 
@@ -42,9 +41,7 @@ public interface Admin {
      * requests. The client reads a thousand at a time, so a longer list consists of several revisions. Works from any machine; with
      * access control, only administrators see the sessions of other users.
      */
-    default List<Result.SessionView> sessions(Consistency consistency) throws InterruptedException {
-        throw Unimplemented.method(this, "Admin.sessions(Consistency)");
-    }
+    List<Result.SessionView> sessions(Consistency consistency) throws InterruptedException;
 
     /**
      * The leases and waiting requests of a session, in all namespaces, in the order of the requests. Waiting requests have their
@@ -70,11 +67,8 @@ public interface Admin {
     /**
      * Ends the recovery after a loss of memory now; has no effect if there is none. <b>Two clients may then hold the same
      * lock</b>: one that has not reclaimed its lease counts on it until its session's ttl has passed. Tokens still grow.
-     * UNSUPPORTED below feature level 12.
      */
-    default void endRecoveryAcceptingOverlappingLocks() throws InterruptedException {
-        throw new UnsupportedOperationException("this implementation of Admin can't end a recovery");
-    }
+    void endRecoveryAcceptingOverlappingLocks() throws InterruptedException;
 
     /**
      * Writes a backup of the cluster: settings; namespaces with their elements, pools and pruning policies; and, with access control,
@@ -87,9 +81,7 @@ public interface Admin {
      * @throws WhatnotException PERMISSION_DENIED if this client may not read everything; VIEW_EXPIRED if writing a namespace took
      *     longer than a minute
      */
-    default Map<String, Long> backup(OutputStream out) throws IOException, InterruptedException {
-        throw Unimplemented.method(this, "Admin.backup(OutputStream)");
-    }
+    Map<String, Long> backup(OutputStream out) throws IOException, InterruptedException;
 
     /**
      * Like {@link #backup}, but also works without a leader. If the request time-out passes and no node knows a leader, it saves
@@ -97,16 +89,14 @@ public interface Admin {
      *
      * @throws WhatnotException also UNAVAILABLE if no node has data, or if a leader exists but does not answer
      */
-    default Saved backupNewest(OutputStream out) throws IOException, InterruptedException {
-        return new Saved(backup(out), Optional.empty());
-    }
+    Saved backupNewest(OutputStream out) throws IOException, InterruptedException;
 
     /**
      * Restores a backup into this cluster, which may be new and empty. Overwrites existing data, and deletes nothing. Ttls start again.
      * Checks the whole file before it changes anything. If it fails, you can run it again. It leaves out what it can't write because of
      * locks, permissions or existing children, and reports this. Settings come last; until then, limits that are in the way are raised.
      *
-     * <p>From feature level 12 on, it first raises the tokens above those of the backup's cluster:
+     * <p>It first raises the tokens above those of the backup's cluster:
      * <ul>
      * <li>Servers begin 200 epochs above the backup's Raft term, because the old cluster may have run on after the backup. That is
      * too little only if it then had more than 200 elections and lost its memory, or if its own tokens were raised. A backup of
@@ -124,25 +114,18 @@ public interface Admin {
      * @throws WhatnotException if the cluster refuses a line, which the message names. All lines before it are restored, and perhaps
      *     some after it
      */
-    default Restored restore(Path file) throws IOException, InterruptedException {
-        throw Unimplemented.method(this, "Admin.restore(Path)");
-    }
+    Restored restore(Path file) throws IOException, InterruptedException;
 
     /** Like {@link #restore(Path)}, and reports the number of each line that it sends, on the calling thread. */
-    default Restored restore(Path file, LongConsumer progress) throws IOException, InterruptedException {
-        return restore(file);
-    }
+    Restored restore(Path file, LongConsumer progress) throws IOException, InterruptedException;
 
     /**
      * Makes all later tokens of this cluster higher than a token of another cluster. If necessary, the nodes elect a leader
      * and begin an epoch, without a recovery: leases stay, watches read the state again, and clients get {@code onRecovered}.
-     * Needs feature level 12.
      *
      * @throws IllegalArgumentException if the token is negative, or too close to the highest possible one
      */
-    default void raiseTokensAbove(long token) throws InterruptedException {
-        throw Unimplemented.method(this, "Admin.raiseTokensAbove(long)");
-    }
+    void raiseTokensAbove(long token) throws InterruptedException;
 
     /**
      * Vouches that no elastic instance runs which the instance at this client's first endpoint can't reach. That instance
@@ -152,9 +135,7 @@ public interface Admin {
      * @return the instance's name and what it did, in words
      * @throws WhatnotException CONDITION_FAILED if the instance refuses; UNSUPPORTED if the node is not elastic
      */
-    default String foundAcceptingTwoClusters() throws InterruptedException {
-        throw Unimplemented.method(this, "Admin.foundAcceptingTwoClusters()");
-    }
+    String foundAcceptingTwoClusters() throws InterruptedException;
 
     /**
      * The result of a restore.

@@ -25,9 +25,7 @@ public interface KeptElement extends AutoCloseable {
      * Like {@link #value}. The future completes when the cluster has this value, or a later one. It fails if that put fails, although
      * the client tries again, and with an {@link IllegalStateException} if the element is closed first.
      */
-    default CompletableFuture<Void> valueAsync(Value value) {
-        throw Unimplemented.method(this, "KeptElement.valueAsync(Value)");
-    }
+    CompletableFuture<Void> valueAsync(Value value);
 
     /**
      * Deletes the element, unless a put has made it permanent, or an element of another client. Does not wait for the cluster; the
@@ -40,7 +38,5 @@ public interface KeptElement extends AutoCloseable {
      * Like {@link #close}. The future completes when the cluster no longer has this client's element. It fails if the deletion fails,
      * although the client may repeat it; a later call then waits for the next attempt.
      */
-    default CompletableFuture<Void> closeAsync() {
-        throw Unimplemented.method(this, "KeptElement.closeAsync()");
-    }
+    CompletableFuture<Void> closeAsync();
 }

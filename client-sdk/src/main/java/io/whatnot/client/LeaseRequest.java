@@ -33,13 +33,10 @@ public interface LeaseRequest {
      * <li>All uses of a lease have its token, its id, and the label of the first. Watchers see no events for uses.
      * <li>If this client crashes, its idle leases block others until its session ends.
      * <li>It can't be combined with {@link #ttl}.
-     * <li>A call gets an ordinary lease if others wait for it, if it was recalled again and again, or if the cluster is below
-     * feature level 12.
+     * <li>A call gets an ordinary lease if others wait for it, or if it was recalled again and again.
      * </ul>
      */
-    default LeaseRequest cached() {
-        return this; // an ordinary lease keeps every promise of a cached one
-    }
+    LeaseRequest cached();
 
     /**
      * The lease ends after this time, from the grant or from the last {@link LeaseContext#renew}: 100 ms to a day. Default: the

@@ -51,9 +51,7 @@ public interface Namespace {
      * rolls nothing back, and {@link #runOnce} records a run at once. Use it for locks that protect nothing which the transaction
      * writes. They exclude the other locks of the namespace as usual.
      */
-    default Namespace releasingEarly() {
-        return this; // only the SDK's leases last until the end of a transaction
-    }
+    Namespace releasingEarly();
 
     /**
      * The lock of an element, as a {@code java.util.concurrent.locks.Lock}. It belongs to the thread that locks it, and is held
@@ -87,14 +85,10 @@ public interface Namespace {
      * Like {@link #lock}, with a {@linkplain LeaseRequest#cached cached} lease: while no other client wants the lock, locking and
      * unlocking send no request.
      */
-    default Lock cachedLock(String path) {
-        return lock(path);
-    }
+    Lock cachedLock(String path);
 
     /** Like {@link #readWriteLock}, with {@linkplain LeaseRequest#cached cached} leases. */
-    default ReadWriteLock cachedReadWriteLock(String path) {
-        return readWriteLock(path);
-    }
+    ReadWriteLock cachedReadWriteLock(String path);
 
     /**
      * The leases and waiting requests that conflict with the path, or with PREFIX with any path at or below it. At most 1,000 of
@@ -103,9 +97,7 @@ public interface Namespace {
     Result.Locks locks(String path, Scope scope) throws InterruptedException;
 
     /** The same with this consistency. With {@link Consistency#NODE} it works without a leader. */
-    default Result.Locks locks(String path, Scope scope, Consistency consistency) throws InterruptedException {
-        return locks(path, scope); // a linearizable answer is new enough for every consistency
-    }
+    Result.Locks locks(String path, Scope scope, Consistency consistency) throws InterruptedException;
 
     /**
      * The longest waits for locks and claims in a range of time, with the leases and requests that blocked them. These are the
@@ -115,11 +107,8 @@ public interface Namespace {
      * @param from the start of the range, by the nodes' clocks; {@link Instant#EPOCH} for all that they know
      * @param to the end of the range; {@link Instant#MAX} for now
      * @param limit the maximum number of waits, 1 to 1,000
-     * @throws WhatnotException UNSUPPORTED if all nodes that answer have a version without a history of waits
      */
-    default Result.Waits waits(String path, Instant from, Instant to, int limit) throws InterruptedException {
-        throw Unimplemented.method(this, "Namespace.waits(String, Instant, Instant, int)");
-    }
+    Result.Waits waits(String path, Instant from, Instant to, int limit) throws InterruptedException;
 
     /** The semaphore pool of a path. Use it to create, resize, describe and claim the pool. The pool need not exist. */
     SemaphorePool pool(String path);
@@ -128,9 +117,7 @@ public interface Namespace {
      * The pools of the namespace, in the order of their paths, linearizably. A very long list needs several requests; a pool that is
      * created or removed meanwhile may be missing.
      */
-    default List<Result.PoolView> pools() throws InterruptedException {
-        throw Unimplemented.method(this, "Namespace.pools()");
-    }
+    List<Result.PoolView> pools() throws InterruptedException;
 
     /**
      * The pool that serves the path, as a semaphore. {@link ClusterSemaphore} lists the differences to {@code
@@ -143,9 +130,7 @@ public interface Namespace {
      * change it, call {@code pool(path).resize(size)}. If the cluster loses the pool with its memory, the next use creates it
      * again. Keep the object: the first use of each object sends an extra request.
      */
-    default ClusterSemaphore semaphore(String path, long size) {
-        throw Unimplemented.method(this, "Namespace.semaphore(String, long)");
-    }
+    ClusterSemaphore semaphore(String path, long size);
 
     /**
      * A limit on how often all processes together do something; see {@link RateLimiter} for its guarantees. Use the same limit in
@@ -156,24 +141,16 @@ public interface Namespace {
      * @param permits the limit, at least 1
      * @param period 100 ms to ten years
      */
-    default RateLimiter rateLimiter(String path, int permits, Duration period) {
-        throw Unimplemented.method(this, "Namespace.rateLimiter(String, int, Duration)");
-    }
+    RateLimiter rateLimiter(String path, int permits, Duration period);
 
     /** Messages to all processes; see {@link Topic}. Sends no request. */
-    default Topic<Value> topic(String path) {
-        throw Unimplemented.method(this, "Namespace.topic(String)");
-    }
+    Topic<Value> topic(String path);
 
     /** Like {@link #topic(String)}, for objects. */
-    default <V> Topic<V> topic(String path, Codec<V> codec) {
-        throw Unimplemented.method(this, "Namespace.topic(String, Codec)");
-    }
+    <V> Topic<V> topic(String path, Codec<V> codec);
 
     /** A latch for all processes. It opens when they have counted it down this number of times; with 0 it is open. */
-    default ClusterLatch latch(String path, long count) {
-        throw Unimplemented.method(this, "Namespace.latch(String, long)");
-    }
+    ClusterLatch latch(String path, long count);
 
     /**
      * Runs a job once for each scheduled time, although all processes call this method. The first caller runs the job. The others
@@ -192,14 +169,10 @@ public interface Namespace {
      *     ahead do not count as future
      * @throws Exception the exceptions of the job, or of the request for the lease
      */
-    default boolean runOnce(String path, Instant due, LeaseRequest.LeaseTask job) throws Exception {
-        throw Unimplemented.method(this, "Namespace.runOnce(String, Instant, LeaseRequest.LeaseTask)");
-    }
+    boolean runOnce(String path, Instant due, LeaseRequest.LeaseTask job) throws Exception;
 
     /** An election at a path, in which clients choose one leader. */
-    default Leadership leadership(String path) {
-        throw Unimplemented.method(this, "Namespace.leadership(String)");
-    }
+    Leadership leadership(String path);
 
     /** The result of {@link #locks} as a graph of waiting requests. */
     WaitForGraph waitForGraph(String path, Scope scope) throws InterruptedException;
@@ -263,10 +236,8 @@ public interface Namespace {
      * @param beginning what the names begin with; empty for all
      * @param limit how many at most, 1 to 1,000
      */
-    default List<ElementView> children(String path, String beginning, int limit, Consistency consistency)
-            throws InterruptedException {
-        throw Unimplemented.method(this, "Namespace.children(String, String, int, Consistency)");
-    }
+    List<ElementView> children(String path, String beginning, int limit, Consistency consistency)
+            throws InterruptedException;
 
     /** Everything registered below an element, in the order of paths, all from one revision. */
     List<ElementView> subtree(String path) throws InterruptedException;
@@ -277,14 +248,10 @@ public interface Namespace {
      * @throws WhatnotException VIEW_EXPIRED if the listing took longer than a minute, or its node failed. Discard what the action
      *     got, and start again
      */
-    default void forEachBelow(String path, Consumer<? super ElementView> action) throws InterruptedException {
-        subtree(path).forEach(action);
-    }
+    void forEachBelow(String path, Consumer<? super ElementView> action) throws InterruptedException;
 
     /** Like {@link #forEachBelow}, for the children only. */
-    default void forEachChild(String path, Consumer<? super ElementView> action) throws InterruptedException {
-        children(path).forEach(action);
-    }
+    void forEachChild(String path, Consumer<? super ElementView> action) throws InterruptedException;
 
     /** Deletes an element without children. */
     Revision delete(String path) throws InterruptedException;
@@ -305,15 +272,10 @@ public interface Namespace {
     long deleteTree(String path) throws InterruptedException;
 
     /** Like {@link #deleteTree(String)}, and reports the number of deleted elements after each step, on the calling thread. */
-    default long deleteTree(String path, LongConsumer progress) throws InterruptedException {
-        long deleted = deleteTree(path);
-        progress.accept(deleted);
-        return deleted;
-    }
+    long deleteTree(String path, LongConsumer progress) throws InterruptedException;
 
     /**
-     * A transaction: compares and operations that take effect together or not at all. Needs feature level 5, else UNSUPPORTED. A
-     * cluster that was created by older nodes may have a lower level.
+     * A transaction: compares and operations that take effect together or not at all.
      */
     TransactionRequest transact();
 
@@ -322,8 +284,7 @@ public interface Namespace {
     /**
      * Sets the policy for idle elements at the path and below it, except where there is a nearer policy. Replaces the path's own
      * policy. Idle time counts at the earliest from now on. The element need not exist, and the policy stays when the element is
-     * pruned. Fails with LOCKED if other owners hold locks at the path or below it. Needs feature level 7, else UNSUPPORTED. A
-     * cluster that was created by older nodes may have a lower level.
+     * pruned. Fails with LOCKED if other owners hold locks at the path or below it.
      */
     Revision prunePolicy(String path, Prune policy) throws InterruptedException;
 
@@ -367,9 +328,7 @@ public interface Namespace {
      *
      * @throws WhatnotException also NO_SUCH_NAMESPACE if the namespace does not exist, where {@code exportTo} writes nothing
      */
-    default Saved exportNewestTo(OutputStream out) throws IOException, InterruptedException {
-        throw Unimplemented.method(this, "Namespace.exportNewestTo(OutputStream)");
-    }
+    Saved exportNewestTo(OutputStream out) throws IOException, InterruptedException;
 
     /**
      * Writes the elements of {@link #exportTo} into this namespace, and overwrites existing ones. Ttls start again. Stops at the
@@ -389,14 +348,10 @@ public interface Namespace {
      * @throws WhatnotException if the element can't be put; then nothing is kept
      * @throws InterruptedException if interrupted; then nothing is kept
      */
-    default KeptElement keep(String path, Value value) throws InterruptedException {
-        throw Unimplemented.method(this, "Namespace.keep(String, Value)");
-    }
+    KeptElement keep(String path, Value value) throws InterruptedException;
 
     /** Like {@link #keep}, without blocking. To stop, complete the future first, with {@code cancel} for example. */
-    default CompletableFuture<KeptElement> keepAsync(String path, Value value) {
-        throw Unimplemented.method(this, "Namespace.keepAsync(String, Value)");
-    }
+    CompletableFuture<KeptElement> keepAsync(String path, Value value);
 
     // ---- watches
 
@@ -412,12 +367,8 @@ public interface Namespace {
      *     time-out
      * @throws InterruptedException if interrupted
      */
-    default <V> SubtreeCache<V> cache(String path, SubtreeCache.Parser<V> parser) throws InterruptedException {
-        throw Unimplemented.method(this, "Namespace.cache(String, SubtreeCache.Parser)");
-    }
+    <V> SubtreeCache<V> cache(String path, SubtreeCache.Parser<V> parser) throws InterruptedException;
 
     /** Like {@link #cache}, without blocking. To close the cache, complete the future first, with {@code cancel} for example. */
-    default <V> CompletableFuture<SubtreeCache<V>> cacheAsync(String path, SubtreeCache.Parser<V> parser) {
-        throw Unimplemented.method(this, "Namespace.cacheAsync(String, SubtreeCache.Parser)");
-    }
+    <V> CompletableFuture<SubtreeCache<V>> cacheAsync(String path, SubtreeCache.Parser<V> parser);
 }

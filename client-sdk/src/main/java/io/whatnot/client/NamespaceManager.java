@@ -6,7 +6,6 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Tracing;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
@@ -54,12 +53,7 @@ public interface NamespaceManager extends AutoCloseable {
      * The namespace with this name, in the cluster or in the memory of this manager. In both, locks also work between the threads
      * of this manager.
      */
-    default Namespace namespace(String name, Accuracy accuracy) {
-        if (accuracy == Accuracy.RAFT) {
-            return namespace(name);
-        }
-        throw Unimplemented.method(this, "NamespaceManager.namespace(String, Accuracy)");
-    }
+    Namespace namespace(String name, Accuracy accuracy);
 
     /** All namespaces, linearizably. */
     List<Result.NamespaceView> namespaces() throws InterruptedException;
@@ -70,9 +64,7 @@ public interface NamespaceManager extends AutoCloseable {
     }
 
     /** Like {@link #nodes()}, with another time to wait, for busy machines for example. */
-    default List<NodeStatus> nodes(Duration wait) throws InterruptedException {
-        throw Unimplemented.method(this, "NamespaceManager.nodes(Duration)");
-    }
+    List<NodeStatus> nodes(Duration wait) throws InterruptedException;
 
     /** Creates a namespace; NAMESPACE_EXISTS if it exists. */
     void createNamespace(String name) throws InterruptedException;
@@ -84,27 +76,19 @@ public interface NamespaceManager extends AutoCloseable {
     void dropNamespace(String name) throws InterruptedException;
 
     /** Whether the cluster serves this client. The first call opens the session, and reports that there is none yet. */
-    default Health health() {
-        throw Unimplemented.method(this, "NamespaceManager.health()");
-    }
+    Health health();
 
     /** Whether an old instance may be stopped for this one. Does not block. */
-    default Readiness readiness() {
-        return new Readiness(Optional.empty());
-    }
+    Readiness readiness();
 
     /** Whether this process can go on without a restart. Does not block. */
-    default Liveness liveness() {
-        return new Liveness(Optional.empty());
-    }
+    Liveness liveness();
 
     /**
      * How many instances of an elastic cluster have its current data. Without a leader, only this instance's own copy
      * counts. Empty if this process is no such instance. Does not block.
      */
-    default OptionalInt copies() {
-        return OptionalInt.empty();
-    }
+    OptionalInt copies();
 
     /**
      * Commands for operators. The cluster accepts them only from administrators or, without access control, from the machine of a
@@ -113,9 +97,7 @@ public interface NamespaceManager extends AutoCloseable {
     Admin admin();
 
     /** Users, roles and permissions, in a cluster with access control. */
-    default Access access() {
-        throw Unimplemented.method(this, "NamespaceManager.access()");
-    }
+    Access access();
 
     /**
      * Ends all watches, and the session with everything that it owns. Waits a short time for the cluster's confirmation.
@@ -157,9 +139,7 @@ public interface NamespaceManager extends AutoCloseable {
          * @param idleMax how many the client keeps, counted by their targets: 0 to 10,000, default 5,000
          * @param idleTime how long it keeps one after its last use: 100 ms to a day, default a minute
          */
-        default Builder cachedLeases(int idleMax, Duration idleTime) {
-            throw Unimplemented.method(this, "cachedLeases");
-        }
+        Builder cachedLeases(int idleMax, Duration idleTime);
 
         /**
          * Whether the client connects to the leader. If false, it connects only to the given endpoints, whose nodes forward its
@@ -181,19 +161,13 @@ public interface NamespaceManager extends AutoCloseable {
          * next request opens a new session. If the listener puts ephemeral elements again, it should not use {@code ifAbsent},
          * because the old ones may still exist. Runs on a thread of the client.
          */
-        default Builder onSessionLost(Consumer<LossReason> listener) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.onSessionLost(Consumer)");
-        }
+        Builder onSessionLost(Consumer<LossReason> listener);
 
         /** Encrypts all connections, and checks the nodes' certificates. Default: no encryption. */
-        default Builder tls(Tls tls) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.tls(Tls)");
-        }
+        Builder tls(Tls tls);
 
         /** The client's credentials, if it does not use a certificate; needs {@link #tls}. Default: none. */
-        default Builder credentials(Credentials credentials) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.credentials(Credentials)");
-        }
+        Builder credentials(Credentials credentials);
 
         /**
          * A logger for this manager. So several managers can log to different places, and an application needs no backend for
@@ -205,18 +179,14 @@ public interface NamespaceManager extends AutoCloseable {
          * @param logger any thread may call it, even while other threads of the manager wait. So it must return soon, and must
          *     not use the manager. Its exceptions are logged by SLF4J. Default: SLF4J, with a logger for each class
          */
-        default Builder withLogger(System.Logger logger) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withLogger(System.Logger)");
-        }
+        Builder withLogger(System.Logger logger);
 
         /**
          * Traces requests that the application sends within its own spans, through the nodes and back. The module {@code
          * whatnot-opentelemetry} has a {@link Tracing} for OpenTelemetry. The span of a request for a lock ends with the cluster's
          * first answer, even if the request then waits for the lock. Default: no tracing.
          */
-        default Builder withTracing(Tracing tracing) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withTracing(Tracing)");
-        }
+        Builder withTracing(Tracing tracing);
 
         /**
          * Connects to a cluster.
@@ -240,34 +210,26 @@ public interface NamespaceManager extends AutoCloseable {
          * works until it is closed, so your own shutdown hooks can use it. Close it there; otherwise its locks stay until its
          * session runs out.
          */
-        default Builder withPeers(Peers peers) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withPeers(Peers)");
-        }
+        Builder withPeers(Peers peers);
 
         /**
          * The endpoint at which the other instances of {@link #withPeers} reach this one, {@code host:port}. Default: the
          * variable {@code WHATNOT_ADDRESS}, or else what the peers find. It also uses the next port; with {@link Peers#jdbc},
          * {@code host:port/port} names another.
          */
-        default Builder withAddress(String endpoint) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withAddress(String)");
-        }
+        Builder withAddress(String endpoint);
 
         /**
          * Sets a setting of the node in this process, by its name in a node's configuration file, such as {@code insecure},
          * {@code tls.certificate} or {@code raft.electionTimeoutMillis}. {@link #build} checks it.
          */
-        default Builder withNodeSetting(String name, String value) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withNodeSetting(String, String)");
-        }
+        Builder withNodeSetting(String name, String value);
 
         /**
          * Runs a node in this process, so that instances with fixed addresses and folders form the cluster. Needs the module
          * {@code whatnot-raft-node} on the class path. Call {@link #build} at the end.
          */
-        default Builder withRaft(Raft raft) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withRaft(Raft)");
-        }
+        Builder withRaft(Raft raft);
 
         /**
          * Lets the node find the other instances through some of them. The first seed creates the cluster as soon as there are
@@ -277,9 +239,7 @@ public interface NamespaceManager extends AutoCloseable {
          * @param seeds the endpoints of one or more instances, {@code host:port}, as in their {@link Raft#node}. They need not
          *     run yet
          */
-        default Builder withGossip(String... seeds) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withGossip(String...)");
-        }
+        Builder withGossip(String... seeds);
 
         /**
          * Enables access control: unknown users have no access. Needs a secret; or {@link Raft#tls}, and for this
@@ -287,26 +247,20 @@ public interface NamespaceManager extends AutoCloseable {
          *
          * @param administrators the first administrators; {@link NamespaceManager#access} adds other users
          */
-        default Builder withAcls(String... administrators) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withAcls(String...)");
-        }
+        Builder withAcls(String... administrators);
 
         /**
          * A listener for audit records: changes, denied changes and logins that the node in this process applies or refuses.
          * Needs {@link #withAcls}. Runs on a thread of the node, one call at a time. If it blocks for too long, it misses
          * records, and then gets their number.
          */
-        default Builder onAudit(Consumer<AuditRecord> listener) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.onAudit(Consumer)");
-        }
+        Builder onAudit(Consumer<AuditRecord> listener);
 
         /**
          * Lets the node in this process log each step of each queue of locks and claims, by the logger {@code
          * whatnot.queue}. Use it to find out why requests waited. Default: off.
          */
-        default Builder withTrace() {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withTrace()");
-        }
+        Builder withTrace();
 
         /**
          * Limits how many leases clients may request per second, in the whole cluster. The cluster refuses further requests with
@@ -322,9 +276,7 @@ public interface NamespaceManager extends AutoCloseable {
          * @param perSecond the rate, up to a million; 0 for no limit
          * @param burst the maximum number of requests at once after a pause, up to a million; 0 for the same number as perSecond
          */
-        default Builder withRateLimit(LeasesOfEach each, int perSecond, int burst) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withRateLimit(LeasesOfEach, int, int)");
-        }
+        Builder withRateLimit(LeasesOfEach each, int perSecond, int burst);
 
         /** What a limit of {@link #withRateLimit} applies to. */
         enum LeasesOfEach {
@@ -341,18 +293,14 @@ public interface NamespaceManager extends AutoCloseable {
          * disabled, requests in a deadlock wait until they time out. Creates the namespace if necessary. Default: the cluster's
          * setting, which is enabled at first. See {@link #withRateLimit}.
          */
-        default Builder withDeadlockBreak(boolean on) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withDeadlockBreak(boolean)");
-        }
+        Builder withDeadlockBreak(boolean on);
 
         /**
          * Sets a policy for idle elements at a path, in each namespace that this manager uses, soon after the first use, like
          * {@link Namespace#prunePolicy}. Call it once for each path. If other clients hold locks there, the client tries again.
          * Default: no change. See {@link #withRateLimit}.
          */
-        default Builder withPruning(String path, Prune policy) {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.withPruning(String, Prune)");
-        }
+        Builder withPruning(String path, Prune policy);
 
         /**
          * Starts the node of {@link #withPeers} or {@link #withRaft}, and connects to it and to the other nodes. Returns before
@@ -362,8 +310,6 @@ public interface NamespaceManager extends AutoCloseable {
          * @throws IllegalStateException with neither or both of these options, or without the node's module
          * @throws java.io.UncheckedIOException if the node's folder or its ports can't be used, or its address can't be found
          */
-        default NamespaceManager build() {
-            throw Unimplemented.method(this, "NamespaceManager.Builder.build()");
-        }
+        NamespaceManager build();
     }
 }

@@ -20,8 +20,8 @@ import java.util.Optional;
  * @param appliedIndex the last log entry that it has applied, approximately
  * @param revision the revision of its state
  * @param version its software version
- * @param level the cluster's feature level, as far as it knows; 0 for very old versions
- * @param levelMax the newest feature level that it supports; 0 for very old versions
+ * @param level the cluster's feature level, as far as it knows
+ * @param levelMax the newest feature level that it supports
  * @param counts numbers of elements, sessions and so on, and the counters since its start, by name
  * @param clusterId the random id of its cluster, as 16 hexadecimal digits; empty if the node knows none
  * @param recoveryLeftMillis how long the cluster still refuses writes because it has lost its memory; 0 if it is not
@@ -51,74 +51,4 @@ public record NodeStatus(
         long epoch,
         String log,
         Optional<Instant> leaderSince,
-        String waitsFor) {
-    /** Creates the status of a node that is not recovering, without its kind of log and the time of the election. */
-    public NodeStatus(
-            String endpoint,
-            Optional<String> problem,
-            String cluster,
-            String node,
-            String role,
-            Optional<String> leader,
-            long term,
-            long appliedIndex,
-            Revision revision,
-            String version,
-            int level,
-            int levelMax,
-            Map<String, Long> counts,
-            String clusterId) {
-        this(
-                endpoint,
-                problem,
-                cluster,
-                node,
-                role,
-                leader,
-                term,
-                appliedIndex,
-                revision,
-                version,
-                level,
-                levelMax,
-                counts,
-                clusterId,
-                0,
-                Revision.epochOf(revision.value()),
-                "",
-                Optional.empty(),
-                "");
-    }
-
-    /** Creates a status without a cluster id. */
-    public NodeStatus(
-            String endpoint,
-            Optional<String> problem,
-            String cluster,
-            String node,
-            String role,
-            Optional<String> leader,
-            long term,
-            long appliedIndex,
-            Revision revision,
-            String version,
-            int level,
-            int levelMax,
-            Map<String, Long> counts) {
-        this(
-                endpoint,
-                problem,
-                cluster,
-                node,
-                role,
-                leader,
-                term,
-                appliedIndex,
-                revision,
-                version,
-                level,
-                levelMax,
-                counts,
-                "");
-    }
-}
+        String waitsFor) {}

@@ -91,9 +91,7 @@ public interface Peers extends Platform {
          * For critical locks: each start that finds no living cluster waits for the fence and a recovery, by default 37 seconds. Lost or
          * restored rows then can't make it take a running cluster for one that has ended. Set it in all instances.
          */
-        default Jdbc alwaysAwaitFence() {
-            throw Unimplemented.method(this, "Peers.Jdbc.alwaysAwaitFence()");
-        }
+        Jdbc alwaysAwaitFence();
     }
 
     /** The instances in pods. A pod needs none of these options. An option wins over its variable. */
@@ -136,9 +134,7 @@ public interface Peers extends Platform {
          *
          * @param time from 5 seconds to 10 minutes, such as 30 seconds
          */
-        default Kubernetes fenceAfter(Duration time) {
-            throw Unimplemented.method(this, "Peers.Kubernetes.fenceAfter(Duration)");
-        }
+        Kubernetes fenceAfter(Duration time);
     }
 
     /** The instances behind a DNS name. */

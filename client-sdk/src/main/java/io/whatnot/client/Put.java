@@ -87,8 +87,7 @@ public final class Put {
     }
 
     /**
-     * Only if the element exists, in any version, else NO_SUCH_ELEMENT. Needs feature level 2, else UNSUPPORTED. A cluster that
-     * was created by older nodes may have a lower level.
+     * Only if the element exists, in any version, else NO_SUCH_ELEMENT.
      */
     public Put ifPresent() {
         return and(Condition.PRESENT, false);

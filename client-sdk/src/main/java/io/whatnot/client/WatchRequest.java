@@ -43,7 +43,5 @@ public interface WatchRequest {
      * Starts the watch for any number of subscribers in this process, each with its own queue. Every subscriber first gets the
      * current state, so {@link #initialState} is not needed, and {@link #after} is not allowed. Continues until you close it.
      */
-    default EventMultiplexer multiplex() {
-        throw Unimplemented.method(this, "WatchRequest.multiplex()");
-    }
+    EventMultiplexer multiplex();
 }

@@ -272,15 +272,6 @@ final class CachedLeaseTest extends CachingClients {
     }
 
     @Test
-    void belowLevel12TheClientTakesOrdinaryLeases() {
-        FakeCluster old = new FakeCluster("a:1").at(FeatureLevel.STRICTER_ACCESS);
-        LeaseContext lease = granted(old.client().namespace("shop").lease("/a").cached());
-        assertThat(old.leases()).containsExactly(lease.id());
-        lease.close();
-        assertThat(old.leases()).isEmpty();
-    }
-
-    @Test
     void aTtlIsRefused() {
         assertThatThrownBy(
                         () -> ns.lease("/a").cached().ttl(Duration.ofSeconds(5)).acquire())

@@ -1,6 +1,7 @@
 package io.whatnot.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
@@ -18,6 +19,7 @@ import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.queries.Queries;
 import io.whatnot.core.state.session.Session;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -131,12 +133,25 @@ public final class FakeCall {
     public void carryOutAndAnswer() {
         if (message.hasAttach()) {
             attach();
-        } else if (message.hasCache()) { // as a node of an earlier release
-            refuse(ErrorCode.INVALID_ARGUMENT, "this node does not know the type of the call");
+        } else if (message.hasCache()) {
+            answerCacheCall(message.getCache());
         } else if (request != null && request.session() != 0 && !connection.attached.contains(request.session())) {
             unattached(request.session());
         } else {
             carryOut(this::answer);
+        }
+    }
+
+    /** No reader lags, and nothing is written after a reader has joined. So it holds a poll without joins. */
+    private void answerCacheCall(V1.CacheCall call) {
+        State state = node.cluster().state();
+        if (call.hasAwaitReaders()) {
+            answer(new Result.CacheReaders(state.timeMillis(), "", false));
+        } else if (call.getPoll().getJoinsCount() > 0) {
+            List<Result.CacheChange> joined = call.getPoll().getJoinsList().stream()
+                    .map(join -> new Result.CacheChange(join.getLease(), CacheKeys.ALL, CacheKeys.NONE, ""))
+                    .toList();
+            answer(new Result.CacheChanges(state.revision(), state.timeMillis(), joined));
         }
     }
 

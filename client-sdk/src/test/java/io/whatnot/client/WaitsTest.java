@@ -51,18 +51,6 @@ final class WaitsTest {
     }
 
     @Test
-    void oldNodesAreSaidToBeTooOld() {
-        cluster.node("a:1").cannotBeReached();
-        isOld("b:1");
-        isOld("c:1");
-
-        assertThatThrownBy(this::ask).isInstanceOfSatisfying(WhatnotException.class, e -> {
-            assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED);
-            assertThat(e).hasMessageContaining("its version is too old");
-        });
-    }
-
-    @Test
     void withoutAnyNodeTheErrorNamesThemAll() {
         cluster.nodes().forEach(FakeNode::cannotBeReached);
 

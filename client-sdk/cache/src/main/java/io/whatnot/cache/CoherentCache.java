@@ -108,9 +108,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     void invalidateAll(Collection<? extends K> keys);
 
     /** Like {@link #invalidate}, for all keys of a {@linkplain Builder#groupBy group}. It costs as much as one key. */
-    default void invalidateGroup(Object group) {
-        invalidateAll();
-    }
+    void invalidateGroup(Object group);
 
     /** Like {@link #invalidate}, for all keys. */
     void invalidateAll();
@@ -119,23 +117,10 @@ public interface CoherentCache<K, V extends @Nullable Object> {
      * Like {@link #invalidateAll(Collection)}, without blocking. The future fails at once if the client knows that it is cut off, or
      * if it has 1,000 such calls running; the process keeps trying then, too. Cancelling the future stops nothing.
      */
-    default CompletableFuture<Void> invalidateAllAsync(Collection<? extends K> keys) {
-        return inOwnThread(() -> invalidateAll(keys));
-    }
+    CompletableFuture<Void> invalidateAllAsync(Collection<? extends K> keys);
 
     /** Like {@link #invalidateAllAsync(Collection)}, for all keys. */
-    default CompletableFuture<Void> invalidateAllAsync() {
-        return inOwnThread(this::invalidateAll);
-    }
-
-    /** All threads of the common pool may be waiting for this invalidation. */
-    private static CompletableFuture<Void> inOwnThread(Runnable invalidation) {
-        return CompletableFuture.runAsync(invalidation, task -> {
-            Thread thread = new Thread(task, "whatnot-invalidation");
-            thread.setDaemon(true);
-            thread.start();
-        });
-    }
+    CompletableFuture<Void> invalidateAllAsync();
 
     /**
      * Announces a change of the data that you will {@link #invalidate} afterwards. Then all processes drop the cache if this one dies
@@ -149,10 +134,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
      * }
      * }</pre>
      */
-    default Change announceChange() {
-        throw new UnsupportedOperationException(getClass().getName()
-                + " does not implement CoherentCache.announceChange(); override this method in that class");
-    }
+    Change announceChange();
 
     /** The counts of this process, since the cache was built. */
     Stats stats();

@@ -4,13 +4,16 @@ import io.whatnot.client.Access;
 import io.whatnot.client.Accuracy;
 import io.whatnot.client.Admin;
 import io.whatnot.client.Health;
+import io.whatnot.client.Liveness;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
+import io.whatnot.client.Readiness;
 import io.whatnot.core.model.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -62,6 +65,21 @@ final class KeptConnections implements AutoCloseable {
         @Override
         public Health health() {
             return manager.health();
+        }
+
+        @Override
+        public Readiness readiness() {
+            return manager.readiness();
+        }
+
+        @Override
+        public Liveness liveness() {
+            return manager.liveness();
+        }
+
+        @Override
+        public OptionalInt copies() {
+            return manager.copies();
         }
 
         @Override

@@ -106,7 +106,7 @@ record Saving(NamespaceManager whatnot, Requests requests, Wire wire) {
             return Optional.empty();
         }
         V1.LastKnown known = status.getLastKnown();
-        long revision = status.hasLastKnown() ? known.getRevision() : status.getRevision(); // older versions
+        long revision = status.hasLastKnown() ? known.getRevision() : status.getRevision(); // a node with a leader
         Optional<Duration> age = status.hasLastKnown() && !known.getFromDisk()
                 ? Optional.of(Duration.ofMillis(known.getAgeMillis()))
                 : Optional.empty();

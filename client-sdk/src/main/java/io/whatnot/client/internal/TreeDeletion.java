@@ -31,7 +31,7 @@ final class TreeDeletion {
 
     /** Errors that refuse a whole transaction although most of its children may be deletable. */
     private static final Set<ErrorCode> ONE_BY_ONE =
-            Set.of(ErrorCode.RESOURCE_EXHAUSTED, ErrorCode.LOCKED, ErrorCode.NO_SUCH_ELEMENT, ErrorCode.UNSUPPORTED);
+            Set.of(ErrorCode.RESOURCE_EXHAUSTED, ErrorCode.LOCKED, ErrorCode.NO_SUCH_ELEMENT);
 
     private final Namespace namespace;
     private final Listings listings;

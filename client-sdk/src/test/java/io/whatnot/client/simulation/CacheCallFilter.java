@@ -1,7 +1,5 @@
 package io.whatnot.client.simulation;
 
-import com.google.protobuf.ByteString;
-import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
@@ -10,18 +8,13 @@ import io.whatnot.core.wire.Wire;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 
 /** A client's wire that can change the calls of its caches, and their answers. */
 final class CacheCallFilter implements Wire {
-    /** The node then gives the answer of an earlier release. */
-    static final UnaryOperator<V1.Call> UNKNOWN =
-            call -> call.toBuilder().clearCache().build();
-
     UnaryOperator<V1.Call> change = UnaryOperator.identity();
 
-    /** A reader of b1529a0a ignores the hash of a stripe. The client does the same if that hash is removed from the answers. */
-    boolean readsAsEarlierRelease;
+    /** Makes the writer lock its stripes, as a leader of 0.6 can. */
+    boolean needsLock;
 
     private final Wire wire;
 
@@ -34,7 +27,7 @@ final class CacheCallFilter implements Wire {
         FrameStream<V1.ControlFrame> stream = wire.control(endpoint, new FrameListener<>() {
             @Override
             public void frame(V1.ControlReply frame) {
-                listener.frame(readsAsEarlierRelease ? withPlainStripes(frame) : frame);
+                listener.frame(needsLock ? needingLock(frame) : frame);
             }
 
             @Override
@@ -73,29 +66,14 @@ final class CacheCallFilter implements Wire {
         };
     }
 
-    private static V1.ControlReply withPlainStripes(V1.ControlReply frame) {
+    private static V1.ControlReply needingLock(V1.ControlReply frame) {
         V1.ControlReply.Builder changed = frame.toBuilder();
         for (V1.Answer.Builder answer : changed.getAnswersBuilderList()) {
-            if (answer.getResult().hasCacheChanges()) {
-                answer.getResultBuilder()
-                        .getCacheChangesBuilder()
-                        .getCachesBuilderList()
-                        .forEach(cache -> cache.setWritten(withPlainStripes(cache.getWritten()))
-                                .setUpdating(withPlainStripes(cache.getUpdating())));
+            if (answer.getResult().hasCacheReaders()) {
+                answer.getResultBuilder().getCacheReadersBuilder().setNeedsLock(true);
             }
         }
         return changed.build();
-    }
-
-    private static ByteString withPlainStripes(ByteString list) {
-        CacheKeys keys = CacheKeys.decode(list.asReadOnlyByteBuffer());
-        long[] items = IntStream.range(0, keys.size())
-                .mapToLong(keys::get)
-                .map(item -> CacheKeys.kindOf(item) == CacheKeys.Kind.STRIPE
-                        ? CacheKeys.item(CacheKeys.Kind.STRIPE, CacheKeys.stripeOf(item), 0)
-                        : item)
-                .toArray();
-        return ByteString.copyFrom(CacheKeys.of(items).encode());
     }
 
     @Override

@@ -154,6 +154,28 @@ final class CacheFaultsTest extends CacheCluster {
     }
 
     @Test
+    void aWriteThatTheClusterHasForgottenStillCounts() {
+        Entry<String> entry = reader.load(KEY);
+        reader.process.stall(5_000 * MILLI);
+        await(writer.invalidate(KEY));
+        cluster = cluster.afterLossOfMemory();
+        pass(20_000);
+
+        assertThat(reader.load(NEIGHBOUR).isCurrent()).isTrue();
+        assertThat(entry.isCurrent()).isFalse();
+    }
+
+    @Test
+    void aWriterThatDiesDuringItsUpdateHasInvalidatedItsKey() {
+        Entry<String> entry = reader.load(KEY);
+        await(writer.update(KEY).ready());
+        writer.die();
+
+        assertThat(reader.load(NEIGHBOUR).isCurrent()).isTrue();
+        assertThat(entry.isOutdated()).isTrue();
+    }
+
+    @Test
     void readersServeAllTheTimeInAQuietCluster() {
         Entry<String> entry = reader.load(KEY);
         entries.clear();

@@ -314,8 +314,7 @@ final class CacheUser {
                     world.tally.count(Seen.UPDATES_PAST_THEIR_LEASE);
                 }
                 long changed = change(keys, true);
-                if (lease.isHeld()
-                        && !world.tally.has(Seen.EARLIER_RELEASES)) { // nobody serves these keys during the action
+                if (lease.isHeld()) { // nobody serves these keys during the action
                     keys.forEach(key -> database.returned(key, called, changed));
                     peers().filter(cache -> !cache.process.isSuspended()).forEach(cache -> keys.forEach(cache::serve));
                 }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest;
-import io.whatnot.client.LeaseStamp;
-import io.whatnot.client.Put;
 import io.whatnot.client.internal.coherence.Announcement;
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
@@ -13,9 +11,7 @@ import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
 import io.whatnot.client.internal.coherence.Update;
 import io.whatnot.client.internal.coherence.WriteSet;
-import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
-import io.whatnot.core.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +22,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the writes of coherent caches cost, counted, and how they meet earlier releases. */
+/** What the writes of coherent caches cost, counted, and writes that lock stripes. */
 final class CacheWritesTest extends CacheCluster {
     private List<Instance> readers(String name, int count) {
         List<Instance> readers = IntStream.range(0, count)
@@ -140,7 +136,7 @@ final class CacheWritesTest extends CacheCluster {
         assertThat(reader.load(OTHER).isUnwrittenSince(snapshot)).isTrue();
     }
 
-    // ---- beside earlier releases
+    // ---- writers that lock stripes
 
     private LeaseContext stripeLease(Instance of, UnaryOperator<LeaseRequest> options) {
         CompletableFuture<LeaseContext> lease = options.apply(of.shop.lease("/products/coherent-cache/stripes/7"))
@@ -149,15 +145,8 @@ final class CacheWritesTest extends CacheCluster {
         return lease.join();
     }
 
-    private LeaseStamp readAsEarlierRelease() {
-        LeaseContext use = stripeLease(
-                new Instance("old"), lease -> lease.shared().cached().label("reader of a cache"));
-        use.releaseAsync();
-        return use.stamp();
-    }
-
     @Test
-    void anEarlierWriterMakesASubscriberDropItsStripe() {
+    void aLockingWriterMakesASubscriberDropItsStripe() {
         Entry<String> entry = reader.load(KEY);
         Entry<String> other = reader.load(OTHER);
         LeaseContext lock = stripeLease(writer, lease -> lease.label("writer of a cache"));
@@ -169,16 +158,16 @@ final class CacheWritesTest extends CacheCluster {
     }
 
     @Test
-    void anEarlierReaderThatComesDuringAnUpdateIsRecalledAtItsEnd() {
-        Update update = writer.update(KEY);
-        await(update.ready());
-        LeaseStamp old = readAsEarlierRelease();
-        await(update.finish());
-        assertThat(old.isValid()).isFalse();
+    void aWriterLocksIfItsLeaderHasNotWaited() {
+        Entry<String> neighbour = reader.load(NEIGHBOUR);
+        writer.wire.needsLock = true;
+        await(writer.invalidate(KEY));
+        reader.load(OTHER);
+        assertThat(neighbour.isCurrent()).isFalse();
     }
 
     @Test
-    void anUpdateExcludesThatOfAnEarlierRelease() {
+    void anUpdateExcludesALockingWriter() {
         Update update = writer.update(KEY);
         await(update.ready());
         CompletableFuture<LeaseContext> old =
@@ -187,42 +176,5 @@ final class CacheWritesTest extends CacheCluster {
         assertThat(old).isNotDone();
         await(update.finish());
         await(old);
-    }
-
-    @Test
-    void theNotesOfEarlierReadersAreDeletedOnceAndThenWritesAreFast() {
-        await(reader.shop.putAsync("/products/coherent-cache/notes/200", Value.of("1 1 1"), Put.with()));
-        await(writer.invalidate(KEY));
-        assertThat(cluster.witness()
-                        .state()
-                        .elements()
-                        .get("shop", AbsolutePath.parse("/products/coherent-cache/notes")))
-                .isNull();
-        pass(100);
-        entries.clear();
-        await(writer.invalidate(KEY));
-        assertThat(commands()).isOne();
-    }
-
-    @Test
-    void withEarlierNodesACacheHasHitsAndSaysOnceThatItIsSlowAndBecomesFastByItself() {
-        List.of(reader, writer).forEach(each -> each.wire.change = CacheCallFilter.UNKNOWN);
-        for (int write = 0; write < 3; write++) {
-            Entry<String> entry = reader.load(KEY);
-            pass(5_000);
-            assertThat(entry.isCurrent()).isTrue();
-            await(writer.invalidate(KEY));
-            reader.load(OTHER);
-            assertThat(entry.isCurrent()).isFalse();
-        }
-        assertThat(simulation.lines())
-                .filteredOn(line -> line.contains("reader logs: A node of the cluster is of an earlier"))
-                .hasSize(1);
-
-        List.of(reader, writer).forEach(each -> each.wire.change = call -> call);
-        pass(4_000);
-        Entry<String> neighbour = reader.load(NEIGHBOUR);
-        await(writer.invalidate(KEY));
-        assertThat(neighbour.isCurrent()).isTrue();
     }
 }

@@ -65,11 +65,11 @@ final class CachingClient {
                 dice.nextLong(1_000, 3_000),
                 dice.nextBoolean());
         CacheCallFilter wire = new CacheCallFilter(world.cluster.network().wire(process));
-        if (dice.nextInt(8) == 0) { // for a while, it behaves as in a cluster of an earlier release
+        if (dice.nextInt(8) == 0) { // for a while, it writes by locking stripes
             long fromNanos = dice.nextLong(5_000 * MILLI);
-            world.simulation.after(fromNanos, () -> wire.change = CacheCallFilter.UNKNOWN);
-            world.simulation.after(fromNanos + dice.nextLong(15_000 * MILLI), () -> wire.change = call -> call);
-            world.tally.count(Seen.EARLIER_RELEASES);
+            world.simulation.after(fromNanos, () -> wire.needsLock = true);
+            world.simulation.after(fromNanos + dice.nextLong(15_000 * MILLI), () -> wire.needsLock = false);
+            world.tally.count(Seen.LOCKING_WRITERS);
         }
         this.client = Simulated.client(
                 Simulated.withIdleLimits(
@@ -88,8 +88,7 @@ final class CachingClient {
         this.writer = new CachingWriter(world, namespace);
         this.cache = new CacheUser(world, process, namespace, false, dice);
         this.quietCache = new CacheUser(world, process, namespace, true, dice);
-        wire.readsAsEarlierRelease = world.markUsers.size() == 1;
-        this.markedCache = new MarkUser(world, process, namespace, wire.readsAsEarlierRelease);
+        this.markedCache = new MarkUser(world, process, namespace);
         favourites.add(anyTargets(dice));
         favourites.add(anyTargets(dice));
     }

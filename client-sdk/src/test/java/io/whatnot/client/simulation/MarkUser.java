@@ -33,9 +33,6 @@ final class MarkUser {
     /** Only long writers change it, so no other mark hides it. */
     private static final KeyHash QUIET_ROW = new KeyHash(3, 6);
 
-    /** Only earlier readers have it. Commits that exclude these readers change it without naming it. */
-    private static final KeyHash UNNAMED_ROW = new KeyHash(4, 7);
-
     /** A commit within this time is covered by its marks. */
     private static final long COVERED_NANOS = 25_000 * MILLI;
 
@@ -43,17 +40,14 @@ final class MarkUser {
     private final StalenessChecker database;
     private final SimulatedProcess process;
     private final Coherence coherence;
-    private final boolean isEarlierReader;
     private final Map<KeyHash, Entry<Loaded>> entries = new HashMap<>();
     private boolean isStopped;
 
-    MarkUser(CachingWorld world, SimulatedProcess process, Namespace namespace, boolean isEarlierReader) {
+    MarkUser(CachingWorld world, SimulatedProcess process, Namespace namespace) {
         this.world = world;
         this.database = world.markedDatabase;
         this.process = process;
-        this.isEarlierReader = isEarlierReader;
         this.coherence = Coherence.of(namespace, "/marked", 100, Duration.ofSeconds(1), process::nanoTime);
-        coherence.requireMarks();
         world.markUsers.add(this);
     }
 
@@ -74,14 +68,13 @@ final class MarkUser {
     void read(SplittableRandom dice) {
         ROWS.forEach(row -> read(row, dice));
         read(QUIET_ROW, dice);
-        read(UNNAMED_ROW, dice);
     }
 
     /** The snapshot of a load is older than its attempt to store. */
     private void read(KeyHash row, SplittableRandom dice) {
         long loadNanos = dice.nextLong((dice.nextInt(4) == 0 ? 300 : 5) * MILLI);
         after(0, () -> {
-            if ((row.equals(UNNAMED_ROW) && !isEarlierReader) || serve(row)) {
+            if (serve(row)) {
                 return;
             }
             coherence.subscribe();
@@ -103,7 +96,7 @@ final class MarkUser {
         if (isStopped || entry == null || !entry.isCurrent()) {
             return false;
         }
-        world.tally.count(row.equals(UNNAMED_ROW) ? Seen.HITS_OF_EARLIER_READERS : Seen.HITS_BESIDE_MARKS);
+        world.tally.count(Seen.HITS_BESIDE_MARKS);
         database.serves(process.name(), row, entry.value());
         return true;
     }
@@ -113,20 +106,20 @@ final class MarkUser {
     /** Commits a row. Some commits seem to fail, and take effect later. */
     void commit(SplittableRandom dice) {
         long nanos = dice.nextLong((dice.nextInt(3) == 0 ? 2_000 : 20) * MILLI);
-        commit(ROWS.get(dice.nextInt(ROWS.size())), dice.nextInt(20) == 0, nanos, dice.nextInt(20) != 0, dice);
+        commit(ROWS.get(dice.nextInt(ROWS.size())), nanos, dice.nextInt(20) != 0, dice);
     }
 
     /** Commits after a time in which its marks may lapse. */
     void commitAfter(long nanos, SplittableRandom dice) {
-        commit(QUIET_ROW, dice.nextBoolean(), nanos, true, dice);
+        commit(QUIET_ROW, nanos, true, dice);
     }
 
-    private void commit(KeyHash row, boolean excludes, long nanos, boolean isReported, SplittableRandom dice) {
-        List<KeyHash> changed = excludes ? List.of(row, UNNAMED_ROW) : List.of(row);
+    private void commit(KeyHash row, long nanos, boolean isReported, SplittableRandom dice) {
+        List<KeyHash> changed = List.of(row);
         after(0, () -> {
             long beganNanos = world.nanos();
             world.simulation.say(() -> process + " marks " + changed);
-            MarkedCommit commit = coherence.mark(CacheKeys.of(row.asKey()), List.of(groupOf(row)), excludes);
+            MarkedCommit commit = coherence.mark(CacheKeys.of(row.asKey()), List.of(groupOf(row)));
             whenHidden(commit.ready(), commit::cancel, () -> {
                 world.markUsers.forEach(user -> changed.forEach(each -> user.read(each, dice)));
                 if (isReported) {
@@ -165,7 +158,7 @@ final class MarkUser {
         after(
                 0,
                 () -> IntStream.range(0, areLarge ? 3 : 200)
-                        .forEach(attempt -> coherence.mark(keys, List.of(groupOf(new KeyHash(9, 0))), false)));
+                        .forEach(attempt -> coherence.mark(keys, List.of(groupOf(new KeyHash(9, 0))))));
     }
 
     /**

@@ -11,7 +11,6 @@ import io.whatnot.client.internal.coherence.KeyHash;
 import io.whatnot.client.internal.coherence.MarkedCommit;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
-import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.tree.Elements;
 import io.whatnot.core.testing.simulation.SimulatedCluster;
@@ -52,14 +51,14 @@ final class MarksTest extends CacheCluster {
         return Objects.requireNonNull(tryLoad(by, key));
     }
 
-    private MarkedCommit mark(Instance by, CacheKeys keys, boolean excludesOlderReaders) {
-        MarkedCommit commit = by.cache.mark(keys, groupOf(KEY), excludesOlderReaders);
+    private MarkedCommit mark(Instance by, CacheKeys keys) {
+        MarkedCommit commit = by.cache.mark(keys, groupOf(KEY));
         await(commit.ready());
         return commit;
     }
 
-    private MarkedCommit markKey(boolean excludesOlderReaders) {
-        return mark(writer, CacheKeys.of(KEY.asKey()), excludesOlderReaders);
+    private MarkedCommit markKey() {
+        return mark(writer, CacheKeys.of(KEY.asKey()));
     }
 
     /** They are in the group of the key. */
@@ -106,7 +105,7 @@ final class MarksTest extends CacheCluster {
 
     @Test
     void largeCommitsThatFailLeaveFewItemsAndHideOnlyTheirGroup() {
-        IntStream.range(0, 300).forEach(number -> mark(writer, thousandKeys(number), false));
+        IntStream.range(0, 300).forEach(number -> mark(writer, thousandKeys(number)));
 
         assertThat(marks()).hasSize(201);
         assertThat(marks().stream().mapToInt(CacheKeys::size).sum()).isLessThan(3_000);
@@ -117,14 +116,14 @@ final class MarksTest extends CacheCluster {
                 .hasSize(1);
 
         pass(61_000);
-        markKey(false);
+        markKey();
         assertThat(marks()).containsExactly(CacheKeys.of(KEY.asKey()));
     }
 
     @Test
     void largeCommitsThatRunTogetherLeaveNothing() {
         IntStream.range(0, 20)
-                .mapToObj(number -> mark(writer, thousandKeys(number), false))
+                .mapToObj(number -> mark(writer, thousandKeys(number)))
                 .toList()
                 .forEach(commit -> assertThat(commit.release()).isCompleted());
         pass(100);
@@ -135,7 +134,7 @@ final class MarksTest extends CacheCluster {
 
     @Test
     void aCommitWhoseMarkSomebodyHasDeletedInvalidatesItsKeys() {
-        MarkedCommit commit = markKey(false);
+        MarkedCommit commit = markKey();
         await(reader.shop.transact().then(Op.deleteRecursive(MARKS.toString())).commitAsync());
         Entry<String> old = load(reader, KEY);
         commit.release();
@@ -145,7 +144,7 @@ final class MarksTest extends CacheCluster {
 
     @Test
     void aMarkInAnotherClusterProvesNothing() {
-        MarkedCommit commit = markKey(false);
+        MarkedCommit commit = markKey();
         cluster.destroy();
         cluster = cluster.another(SimulatedCluster.NAME, cluster.endpoints());
         pass(15_000);
@@ -224,75 +223,25 @@ final class MarksTest extends CacheCluster {
         assertThat(simulation.lines()).anyMatch(line -> line.contains("10000 open writers"));
     }
 
-    // ---- beside readers of b1529a0a
-
-    private Instance earlierReader(String name) {
-        Instance instance = new Instance(name);
-        instance.wire.readsAsEarlierRelease = true;
-        return instance;
-    }
-
     @Test
-    void theStandingMarkStopsEarlierReadersAlsoThoseThatComeLaterAndNoOthers() {
-        Instance earlier = earlierReader("earlier");
-        Entry<String> dropped = load(earlier, OTHER);
+    void theStandingMarkOfTheLatestReleaseHidesNothing() {
         Entry<String> kept = load(reader, OTHER);
-        long snapshot = reader.process.nanoTime();
+        await(writer.shop.putAsync(
+                "/products/coherent-cache/marks/standing", Value.of(CacheKeys.STANDING.encode(), ""), Put.with()));
+        await(markKey().release());
 
-        assertThat(markKey(true).release()).isCompleted();
-        assertThat(dropped.isOutdated()).isTrue();
-        Instance late = earlierReader("late");
-        await(late.cache.subscribe());
-        pass(25_000);
-        assertThat(List.of(earlier, late)).allMatch(each -> tryLoad(each, OTHER) == null);
-        assertThat(tryLoad(reader, KEY)).isNotNull();
-
-        pass(36_000);
-        assertThat(List.of(earlier, late)).allMatch(each -> tryLoad(each, OTHER) != null);
-        assertThat(kept.isUnwrittenSince(snapshot)).isTrue();
-        assertThat(simulation.lines()).noneMatch(line -> line.contains("reader logs: A writer has locked"));
-    }
-
-    @Test
-    void allWritersShareTheStandingMarkAndEachPutsItOnceInHalfATtl() {
-        entries.clear();
-        for (int second = 0; second < 80; second++) {
-            List.of(reader, writer)
-                    .forEach(each -> assertThat(
-                                    mark(each, CacheKeys.of(KEY.asKey()), true).release())
-                            .isCompleted());
-            pass(1_000);
-        }
-        assertThat(entries.stream().flatMap(List::stream))
-                .filteredOn(command -> command instanceof ElementCommand.Put put
-                        && put.path().name().equals("standing"))
-                .hasSize(2 * 3);
-        assertThat(marks()).containsExactly(CacheKeys.STANDING);
-    }
-
-    @Test
-    void aCommitThatOutlastsTheStandingMarkEmptiesOnlyEarlierReaders() {
-        Instance earlier = earlierReader("earlier");
-        markKey(true).release();
-        pass(25_000);
-        MarkedCommit commit = markKey(true);
-        pass(40_000);
-        Entry<String> dropped = load(earlier, OTHER);
-        List<Entry<String>> kept = List.of(load(reader, OTHER), load(writer, OTHER));
-
-        await(commit.release());
-        assertThat(dropped.isOutdated()).isTrue();
-        assertThat(kept).allMatch(Entry::isCurrent);
+        assertThat(kept.isCurrent()).isTrue();
+        assertThat(load(reader, KEY)).isNotNull();
     }
 
     @Test
     void aWriterThatIsCutOffReliesOnNoSharedMark() {
-        markKey(true).release();
+        markKey().release();
         await(writer.cache.hide(groupOf(KEY)));
         cluster.names().forEach(node -> cluster.network().cut("writer", node, 20_000 * MILLI));
         pass(12_000);
 
         assertThatThrownBy(() -> await(writer.cache.hide(groupOf(KEY)))).hasMessageContaining("can't reach");
-        assertThatThrownBy(() -> markKey(true)).hasMessageContaining("can't reach");
+        assertThatThrownBy(() -> markKey()).hasMessageContaining("can't reach");
     }
 }

@@ -47,7 +47,7 @@ final class Tally {
         /** Loads of one cache that had a hit in another. */
         NESTED_LOADS,
         GROUP_WRITES,
-        EARLIER_RELEASES,
+        LOCKING_WRITERS,
         UNCOVERED_LOADS,
         /** Loads that stored their value after a later write had returned. */
         OVERTAKEN_LOADS,
@@ -58,8 +58,6 @@ final class Tally {
         OWED_WRITES,
         VANISHED_WRITERS,
         HITS_BESIDE_MARKS,
-        /** Hits on a row that only the standing mark protects. */
-        HITS_OF_EARLIER_READERS,
         MARKED_COMMITS,
         COMMITS_PAST_THEIR_MARK,
         /** Commits that seemed to fail, and took effect later. */

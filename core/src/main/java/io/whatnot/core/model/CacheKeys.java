@@ -25,7 +25,7 @@ public final class CacheKeys {
     public static final CacheKeys NONE = new CacheKeys(new long[0]);
     public static final CacheKeys ALL = new CacheKeys(new long[] {item(Kind.ALL, 0, 0)});
 
-    /** Readers of release 0.5 take these items for all stripes. Later readers know them by their hash, and ignore them. */
+    /** Beside 0.6: its writers put these items into a <i>standing mark</i>, which all readers ignore. */
     public static final CacheKeys STANDING = new CacheKeys(IntStream.range(0, STRIPES)
             .mapToLong(stripe -> item(Kind.STRIPE, stripe, 1))
             .toArray());

@@ -26,12 +26,6 @@ public record CachePaths(String namespace, AbsolutePath root) {
     /** A running commit has an element with a ttl here. Readers neither serve nor store the {@link CacheKeys} in its value. */
     public static final String MARKS = "marks";
 
-    /** The mark whose value is {@link CacheKeys#STANDING}. All writers share it, and nobody deletes it. */
-    public static final String STANDING_MARK = MARKS + "/standing";
-
-    /** Readers of release 0.4 and earlier trust the elements here to list all writes. */
-    public static final String NOTES = "notes";
-
     public static final String WRITER_LABEL = "writer of a cache";
 
     private static final String OWN = "coherent-cache";

@@ -278,19 +278,13 @@ public sealed interface Result {
      * @param holdsKeys whether it is a key namespace, whose elements are the keys of etcd's API
      */
     record NamespaceView(
-            String name, Revision createRevision, long elements, boolean deadlockBreak, boolean holdsKeys) {
-        /** A namespace of elements. */
-        public NamespaceView(String name, Revision createRevision, long elements, boolean deadlockBreak) {
-            this(name, createRevision, elements, deadlockBreak, false);
-        }
-    }
+            String name, Revision createRevision, long elements, boolean deadlockBreak, boolean holdsKeys) {}
 
     /**
      * The leases and waiting requests that affect a path.
      *
      * @param revision the revision at which the answer was read
-     * @param timeMillis the cluster time of the answer, to compare with {@link Blocker#sinceMillis}; 0 if a node of an
-     *     older version answered
+     * @param timeMillis the cluster time of the answer, to compare with {@link Blocker#sinceMillis}
      * @param held leases, from the root down, then claims
      * @param waiting requests, in the order of their arrival
      * @param more whether either list was truncated
@@ -300,11 +294,6 @@ public sealed interface Result {
         public Locks {
             held = List.copyOf(held);
             waiting = List.copyOf(waiting);
-        }
-
-        /** An answer without a cluster time: {@link #timeMillis} is 0. */
-        public Locks(Revision revision, List<Blocker> held, List<Waiting> waiting, boolean more) {
-            this(revision, 0, held, waiting, more);
         }
     }
 
@@ -415,8 +404,7 @@ public sealed interface Result {
      * What a session holds and waits for, or a page of it.
      *
      * @param revision the revision at which the page was read
-     * @param timeMillis the cluster time of the answer, to compare with {@link Blocker#sinceMillis}; 0 if a node of an
-     *     older version answered
+     * @param timeMillis the cluster time of the answer, to compare with {@link Blocker#sinceMillis}
      * @param session the session and its client
      * @param ttlMillis how long the session lives without a heartbeat
      * @param remainingMillis the time until the session expires without a heartbeat
@@ -577,7 +565,7 @@ public sealed interface Result {
      * @param roles the names of the user's roles
      * @param administrator whether the caller may administer the cluster
      * @param readable up to 1,000 permissions that allow the caller to read. Their paths are where to begin if the
-     *     caller may not read the root. Empty if a node of an older version answered
+     *     caller may not read the root
      */
     record Identity(
             Revision revision,
@@ -590,12 +578,6 @@ public sealed interface Result {
         public Identity {
             roles = List.copyOf(roles);
             readable = List.copyOf(readable);
-        }
-
-        /** An answer without permissions: {@link #readable} is empty. */
-        public Identity(
-                Revision revision, boolean accessControl, String user, List<String> roles, boolean administrator) {
-            this(revision, accessControl, user, roles, administrator, List.of());
         }
     }
 
@@ -688,7 +670,7 @@ public sealed interface Result {
      *
      * @param timeMillis a cluster time at or after that of the write
      * @param lagging describes a reader that may still serve old values; empty if there is none
-     * @param needsLock whether a cache has readers that don't subscribe
+     * @param needsLock beside 0.6: its leader has not waited for the readers, because it found traces of an earlier release
      */
     @Internal
     record CacheReaders(long timeMillis, String lagging, boolean needsLock) implements Result {}

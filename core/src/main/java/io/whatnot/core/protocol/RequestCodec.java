@@ -303,7 +303,7 @@ public final class RequestCodec {
     public static Request decodeNew(ByteString bytes) throws InvalidProtocolBufferException {
         FieldLimit.check(V1.Request.getDescriptor(), bytes);
         V1.Request message = WholeMessage.parse(V1.Request.parser(), bytes);
-        NewRequestRules.check(message, bytes);
+        NewRequestRules.check(message);
         return decode(message);
     }
 

@@ -524,7 +524,8 @@ public final class Generated {
                 Result.Namespaces.class,
                 () -> new Result.Namespaces(
                         revision(),
-                        many(() -> new Result.NamespaceView(namespace(), revision(), number(), random.nextBoolean()))));
+                        many(() -> new Result.NamespaceView(
+                                namespace(), revision(), number(), random.nextBoolean(), random.nextBoolean()))));
         generate(
                 Result.Pool.class,
                 () -> new Result.Pool(

@@ -78,13 +78,14 @@ class OldRequestsTest {
     }
 
     @Test
-    void aClientMayStillSendEveryRequestThatAnEarlierVersionAccepted() throws IOException {
+    void aClientMayStillSendEveryCommandThatAnEarlierVersionAccepted() throws IOException {
         for (Line line : lines()) {
             Request request = RequestCodec.decode(line.bytes);
             boolean hasNoSecret = request.command() instanceof SessionCommand.Open open
                     && open.secret().equals(new Secret(0, 0));
             if (!hasNoSecret) { // every SDK chooses a random secret
-                assertThat(RequestCodec.decodeNew(line.bytes)).isEqualTo(request);
+                assertThat(RequestCodec.decodeNew(withoutEmptyConditions(line.bytes)))
+                        .isEqualTo(request);
             }
         }
     }

@@ -190,7 +190,7 @@ class NoLeaksTest {
         private Result settled(Result result, Query query) {
             if (result instanceof Result.Locks locks && query instanceof Query.Locks asked) {
                 return new Result.Locks(
-                        locks.revision(), locks.held(), settled(asked.namespace(), locks.waiting()), locks.more());
+                        locks.revision(), 0, locks.held(), settled(asked.namespace(), locks.waiting()), locks.more());
             }
             if (result instanceof Result.Pool pool && query instanceof Query.Pool asked) {
                 return new Result.Pool(

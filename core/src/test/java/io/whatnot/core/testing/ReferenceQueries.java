@@ -93,7 +93,8 @@ final class ReferenceQueries {
                                 root.namespace(),
                                 new Revision(root.createRevision()),
                                 model.elements.count(root.namespace()),
-                                !model.namespaces.deadlocksStay.contains(root.namespace())))
+                                !model.namespaces.deadlocksStay.contains(root.namespace()),
+                                false))
                         .toList());
     }
 

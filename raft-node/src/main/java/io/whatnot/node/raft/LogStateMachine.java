@@ -69,7 +69,6 @@ final class LogStateMachine extends StateMachineAdapter {
     private List<String> loggedVoters = List.of();
     private volatile @Nullable String followed;
     private volatile boolean leads;
-    private volatile boolean hasKnownLeader;
     private volatile boolean isApplying;
     private volatile boolean isWithinEntry;
     private volatile long appliedIndex;
@@ -211,11 +210,6 @@ final class LogStateMachine extends StateMachineAdapter {
         return leads ? rules.self() : followed;
     }
 
-    /** Whether this node has led or followed since its start. */
-    boolean hasKnownLeader() {
-        return hasKnownLeader;
-    }
-
     private void follow(@Nullable String leader) {
         synchronized (leadership) {
             leads = false;
@@ -236,7 +230,6 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onLeaderStart(long term) {
-        hasKnownLeader = true;
         ReplicatedLog.Reforming reforming = rules.won(term);
         LOG.info("This node is the leader in term {}.", term);
         adviseIfLeadersChangeOften(term);
@@ -268,7 +261,6 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
-        hasKnownLeader = true;
         LOG.info("Following {} in term {}.", describe(context.getLeaderId()), context.getTerm());
         adviseIfLeadersChangeOften(context.getTerm());
         follow(context.getLeaderId().toString());
@@ -426,7 +418,6 @@ final class LogStateMachine extends StateMachineAdapter {
             State state = SnapshotFiles.read(meta, of, reader.listFiles(), levelMax);
             rules.restoring(SnapshotFiles.voters(meta));
             listener.restored(index, state);
-            digests.restored(state);
             received.loaded(reader, appliedIndex, index);
             appliedIndex = index;
             snapshotIndex = index;

@@ -6,7 +6,6 @@ import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.net.LoopScheduler;
 import io.whatnot.node.net.NodeTransport;
-import io.whatnot.node.raft.transport.FirstReleaseGuard;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.transport.RaftRpcServer;
@@ -31,7 +30,6 @@ public final class RaftPort implements AutoCloseable {
     private final ExecutorService threads = new GrowingPool("whatnot-raft-rpc", RPC_THREADS_MIN, RPC_THREADS_MAX);
     private final LoopScheduler timers;
     private final RaftRpcServer server;
-    private @Nullable FirstReleaseGuard guard;
     private LongSupplier clusterId = () -> 0;
     private UnaryOperator<String> redirection = UnaryOperator.identity();
     private boolean closesIdleConnections;
@@ -49,10 +47,9 @@ public final class RaftPort implements AutoCloseable {
         this.timers = server.loop().use();
     }
 
-    /** Keeps away the nodes of other clusters and of the first release. Call before any other method. */
-    public void restrict(LongSupplier clusterId, FirstReleaseGuard guard) {
+    /** Keeps away the nodes of other clusters. Call before any other method. */
+    public void restrict(LongSupplier clusterId) {
         this.clusterId = clusterId;
-        this.guard = guard;
         server.refuseOtherClusters(clusterId);
     }
 
@@ -122,7 +119,7 @@ public final class RaftPort implements AutoCloseable {
         if (closesIdleConnections) {
             options.closingIdleConnections(this::leadsThisNode);
         }
-        return guard == null ? options : options.with(guard);
+        return options;
     }
 
     private boolean leadsThisNode(String endpoint) {

@@ -170,9 +170,6 @@ public final class Replica implements AutoCloseable {
      */
     public boolean start(String group, Configuration initial, long appliedBefore) {
         ReplicatedLog.Listener engine = Objects.requireNonNull(listener);
-        if (appliedBefore > 0) {
-            digests.restored(engine.image());
-        }
         LogStateMachine fsm = new LogStateMachine(
                 engine,
                 appliedBefore,
@@ -411,12 +408,6 @@ public final class Replica implements AutoCloseable {
     public @Nullable String leader() {
         LogStateMachine fsm = machine;
         return fsm == null ? null : fsm.leader();
-    }
-
-    /** Whether this member has led or followed since its start. */
-    public boolean hasKnownLeader() {
-        LogStateMachine fsm = machine;
-        return fsm != null && fsm.hasKnownLeader();
     }
 
     /** The last entry that the engine has applied or restored. It gets no configurations. */

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * snapshot. Without such a majority, a difference is only logged.
  *
  * <p>A digest costs as much as writing a snapshot, and runs on the snapshot thread. It is skipped if the previous
- * digest is still being computed, and while the state has {@link RestoredTexts}.
+ * digest is still being computed, and below feature level 12, where an old snapshot can have other texts of refusals.
  */
 public final class ReplicaDigests implements RpcProcessor<DigestNotice> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDigests.class);
@@ -74,7 +74,6 @@ public final class ReplicaDigests implements RpcProcessor<DigestNotice> {
     private final Map<String, TreeMap<EntryId, ByteString>> told = new TreeMap<>();
 
     private final Supplier<List<String>> members;
-    private volatile RestoredTexts restoredTexts = RestoredTexts.NONE;
 
     /**
      * @param self this node's Raft endpoint
@@ -122,20 +121,11 @@ public final class ReplicaDigests implements RpcProcessor<DigestNotice> {
         };
     }
 
-    /** Called when a snapshot has replaced the state. */
-    void restored(State state) {
-        restoredTexts = RestoredTexts.of(state);
-    }
-
     /** Called after an entry is applied, with the resulting state. */
     void applied(long index, long term, State state) {
-        if (index % every == 0 && busy.compareAndSet(false, true)) {
-            RestoredTexts texts = restoredTexts;
+        if (index % every == 0 && !state.sessions().textsAreState() && busy.compareAndSet(false, true)) {
             executor.execute(() -> {
                 try {
-                    if (texts.areIn(state)) {
-                        return;
-                    }
                     ByteString digest = digest(state, maySleep);
                     others.tell(DigestNotice.newBuilder()
                             .setNode(self)

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
-import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
@@ -28,7 +27,7 @@ final class ReplicaDigestsTest {
 
     private static State state(long timeMillis) {
         NamespaceStateMachine machine = new NamespaceStateMachine();
-        machine.apply(new Entry(timeMillis, List.of()));
+        machine.apply(new Entry(timeMillis, List.of(), FeatureLevel.NEWEST));
         return machine.state();
     }
 
@@ -109,43 +108,14 @@ final class ReplicaDigestsTest {
     }
 
     @Test
-    void aNodeComparesNothingWhileItHasTextsFromASnapshotThatTheFirstReleaseMayHaveWritten() {
+    void aNodeComparesNothingWhileTextsArePartOfTheState() {
         begin("a", "b", "c");
         Machine machine = new Machine().found(FeatureLevel.NAMESPACE_SETTINGS);
-        Client ann = machine.open("ann");
-        ann.delete("/missing");
-        node("b").restored(machine.state());
-
         differAt(10, machine.state());
         assertThat(stopped.get("b")).isEmpty();
 
-        ann.heartbeat(); // acknowledges the refusal
-        differAt(20, machine.state());
-        assertThat(stopped.get("b")).isNotEmpty();
-    }
-
-    @Test
-    void restoredTextsAreNoExcuseAtTheLevelThatLeavesThemOut() {
-        begin("a", "b", "c");
-        Machine machine = new Machine().found(FeatureLevel.NAMESPACE_SETTINGS);
-        machine.open("ann").delete("/missing");
-        node("b").restored(machine.state());
         machine.open("operator").raiseLevel(FeatureLevel.TWELFTH);
-
-        differAt(10, machine.state());
-
-        assertThat(stopped.get("b")).isNotEmpty();
-    }
-
-    @Test
-    void textsFromASnapshotOfALaterReleaseAreCompared() {
-        begin("a", "b", "c");
-        Machine machine = new Machine().found(FeatureLevel.ACCESS);
-        machine.open("ann").delete("/missing");
-        node("b").restored(machine.state());
-
-        differAt(10, machine.state());
-
+        differAt(20, machine.state());
         assertThat(stopped.get("b")).isNotEmpty();
     }
 

@@ -3,7 +3,6 @@ package io.whatnot.cache.internal;
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.cache.CoherentCache.Lookup;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
@@ -16,7 +15,6 @@ public final class TransactionalCache<V> implements WaitLimit.Subject {
     private final CoherentCache<Object, V> entries;
     private final WaitLimit waitLimit;
     private final AtomicInteger slowSteps = new AtomicInteger();
-    private final LongAdder unproven = new LongAdder();
 
     /** @param waitLimit the same for all caches whose writers share a pool of connections */
     public TransactionalCache(String name, CoherentCache<Object, V> entries, WaitLimit waitLimit) {
@@ -59,9 +57,6 @@ public final class TransactionalCache<V> implements WaitLimit.Subject {
         if (age instanceof SourceAge.Since since && miss.isUnwrittenSince(since.nanos())) {
             return true;
         }
-        if (miss.canStore()) {
-            unproven.increment();
-        }
         discard(miss, age instanceof SourceAge.Unknown unknown ? unknown.why() : Obstacle.WRITTEN);
         return false;
     }
@@ -69,10 +64,5 @@ public final class TransactionalCache<V> implements WaitLimit.Subject {
     /** See {@link AdaptedCache#discard}. */
     public void discard(Lookup<V> miss, Reason why) {
         adapted().discard(miss, why);
-    }
-
-    /** How many loaded values were dropped only because their source might be older than an eviction. */
-    public long unproven() {
-        return unproven.sum();
     }
 }

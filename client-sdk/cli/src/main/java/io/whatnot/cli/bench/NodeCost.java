@@ -5,7 +5,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /**
- * What a node has used during a measurement. What it does not report, as an older version, is empty.
+ * What a node has used during a measurement. What its platform does not report is empty.
  *
  * @param node its name
  * @param isLeader whether it led at the end

@@ -142,7 +142,13 @@ final class StatusCommandTest {
                 "",
                 0,
                 0,
-                Map.of());
+                Map.of(),
+                "",
+                0,
+                0,
+                "",
+                Optional.empty(),
+                "");
     }
 
     private static NodeStatus recovering(String name, String role, long leftMillis, String log) {
@@ -211,7 +217,12 @@ final class StatusCommandTest {
                 1,
                 1,
                 Map.of(),
-                clusterId);
+                clusterId,
+                0,
+                0,
+                "",
+                Optional.empty(),
+                "");
     }
 
     private static NodeStatus node(String name, String role, long applied, Map<String, Long> counts) {
@@ -228,6 +239,12 @@ final class StatusCommandTest {
                 "",
                 1,
                 1,
-                counts);
+                counts,
+                "",
+                0,
+                0,
+                "",
+                Optional.empty(),
+                "");
     }
 }

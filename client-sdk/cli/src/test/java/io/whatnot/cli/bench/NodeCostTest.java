@@ -38,6 +38,12 @@ final class NodeCostTest {
                 "",
                 1,
                 1,
-                counts);
+                counts,
+                "",
+                0,
+                0,
+                "",
+                Optional.empty(),
+                "");
     }
 }

@@ -39,11 +39,6 @@ public record JdbcProperties(
         host = ElasticProperties.clean(host);
     }
 
-    /** The same without the option to always await the fence. */
-    public JdbcProperties(boolean jdbc, @Nullable String table, @Nullable String host, @Nullable Duration fenceAfter) {
-        this(jdbc, table, host, fenceAfter, false);
-    }
-
     /**
      * Returns the peers that all properties name together; empty if they name none.
      *

@@ -26,9 +26,6 @@ import java.util.concurrent.CompletionException;
  * So a change can be repeated, and never touches the mark of a successor. Not thread-safe.
  *
  * <p>With {@link Expiry#WITH_SESSION} the mark is ephemeral, and a second element keeps {@code lockAtLeastFor}.
- *
- * <p>The provider of release 0.2 locks the mark's path, and runs the job only if no element is there. So it
- * respects a mark, and its lock makes the cluster refuse a mark with LOCKED.
  */
 final class JobMark {
     static final Duration LONGEST = Duration.ofMillis(ElementCommand.TTL_MILLIS_MAX);

@@ -91,17 +91,19 @@ final class CachePropertiesTest {
                     assertThat(secondRead(caches.getCache("expiring"))).isEqualTo("second");
                     secondRead(caches.getCache("no.room"));
 
-                    assertThat(registry.get("whatnot.cache.hits")
+                    assertThat(registry.get("cache.gets")
+                                    .tag("result", "hit")
                                     .tag("cache", "bestSellers")
                                     .functionCounter()
                                     .count())
                             .isEqualTo(1);
-                    assertThat(registry.get("whatnot.cache.misses")
+                    assertThat(registry.get("cache.gets")
+                                    .tag("result", "miss")
                                     .tag("cache", "expiring")
                                     .functionCounter()
                                     .count())
                             .isEqualTo(2);
-                    assertThat(registry.get("whatnot.cache.size")
+                    assertThat(registry.get("cache.size")
                                     .tag("cache", "no.room")
                                     .gauge()
                                     .value())

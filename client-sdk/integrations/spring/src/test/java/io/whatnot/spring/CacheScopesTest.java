@@ -97,7 +97,8 @@ final class CacheScopesTest {
             elsewhere(() -> assertThat(b.read("other", "new")).isEqualTo("new"));
         });
         assertThat(a.read(KEY, "new")).isEqualTo("new");
-        a.caches.forEachCache(cache -> assertThat(cache.core().unproven()).isEqualTo(2));
+        a.caches.forEachCache(cache ->
+                assertThat(cache.core().adapted().counts().unstored.byLabel()).containsEntry("no-transaction", 2L));
     }
 
     @ParameterizedTest
@@ -147,7 +148,6 @@ final class CacheScopesTest {
         assertThat(a.read(KEY, "new")).isEqualTo("new");
         TransactionalCache<?> cache = a.caches.named(a.products().getName()).core();
         assertThat(cache.adapted().counts().unstored.byLabel()).containsEntry("other-scope", 1L);
-        assertThat(cache.unproven()).isZero();
     }
 
     @SuppressWarnings("try") // the resource is used through its thread

@@ -148,7 +148,6 @@ final class FollowedTablesTest extends TableInstances {
 
         assertThat(writer.cache("pages").get("nested")).isNotNull();
         assertThat(writer.unstored("pages")).isEqualTo(Map.of("unlisted-table", 1L, "unlisted-cache", 1L));
-        assertThat(writer.unproven("pages")).isZero();
         assertThat(log)
                 .contains("the unlisted tables [team]. Add them to whatnot.cache.caches.pages.tables")
                 .contains("Set whatnot.cache.caches.plain.tables")

@@ -105,10 +105,6 @@ final class TableInstance implements AutoCloseable {
                 .byLabel();
     }
 
-    long unproven(String cache) {
-        return context.getBean(CoherentCacheManager.class).named(cache).core().unproven();
-    }
-
     @Override
     public void close() {
         context.close();

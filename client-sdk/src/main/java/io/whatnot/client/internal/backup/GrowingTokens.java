@@ -8,7 +8,6 @@ import io.whatnot.client.internal.session.Requests;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
@@ -48,9 +47,6 @@ final class GrowingTokens {
         if (epoch > Revision.RAISED_EPOCH_MAX) {
             return notRaised(
                     "the old cluster had used nearly all epochs. Reset the tokens that other systems have stored");
-        }
-        if (nodes.stream().noneMatch(node -> node.level() >= FeatureLevel.TWELFTH)) {
-            return notRaised("that needs feature level " + FeatureLevel.TWELFTH + ". Raise the level, and " + BY_HAND);
         }
         try {
             Errors.await(requests.command("", new AdminCommand.RaiseEpoch(epoch), Result.Done.class));

@@ -140,13 +140,9 @@ final class Broadcast {
     }
 
     private void awaited(long revision, Result result) {
-        if (CacheCall.isUnknownTo(result)) {
-            client.tellOfOlderRelease("A node of the cluster is of an earlier release");
-            succeed(false);
-        } else if (!(result instanceof Result.CacheReaders readers)) {
+        if (!(result instanceof Result.CacheReaders readers)) {
             failed(Errors.failureOf(result));
         } else if (readers.needsLock()) {
-            client.tellOfOlderRelease("A process of an earlier release has used " + invalidation);
             succeed(false);
         } else if (readers.lagging().isEmpty()) {
             succeed(true);

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** The coherent caches of one client, and what they share. Guarded by the client lock. */
 public final class CacheClient {
@@ -50,7 +49,6 @@ public final class CacheClient {
     /** Ahead of the generation after an error, such as a full heap. An entry may have seen that number, so it is never used again. */
     private long lastDrawn;
 
-    private boolean hasToldOfOlderRelease;
     private boolean hasLeft;
 
     public CacheClient(LeaseKeeper leases, Requests requests, ClusterView view) {
@@ -113,26 +111,6 @@ public final class CacheClient {
             generation = next;
         } finally { // a write without a time would keep every later snapshot from storing its key
             changed.forEach(WriteTimes::published);
-        }
-    }
-
-    /** The same for all entries in a namespace. */
-    void dropAllIn(String namespace) {
-        drop(
-                caches.values().stream()
-                        .filter(cache -> cache.paths.namespace().equals(namespace))
-                        .collect(Collectors.toMap(cache -> cache, cache -> CacheKeys.ALL)),
-                Map.of());
-    }
-
-    void tellOfOlderRelease(String what) {
-        if (!hasToldOfOlderRelease) {
-            hasToldOfOlderRelease = true;
-            context.lock()
-                    .later(() -> context.logger(CacheClient.class)
-                            .info(
-                                    "{}. Coherent caches stay correct, but have fewer hits and slower writes until all nodes and processes are upgraded",
-                                    what));
         }
     }
 

@@ -37,9 +37,6 @@ final class CacheState {
 
     private volatile CacheKeys marked = CacheKeys.NONE;
 
-    /** Whether its writers rely on {@linkplain Mark marks}, of which a node of an earlier release does not tell. */
-    boolean needsMarks;
-
     CacheState(CacheClient client, Namespace namespace, CachePaths paths) {
         this.client = client;
         this.namespace = namespace;
@@ -76,8 +73,7 @@ final class CacheState {
     }
 
     /**
-     * Records writes for the client's next generation. Returns null if nobody reads the cache. It leaves out the items of the standing
-     * mark, which only concern earlier readers.
+     * Records writes for the client's next generation. Returns null if nobody reads the cache. It ignores the standing mark.
      *
      * @param nowUpdating null if that has not changed
      */

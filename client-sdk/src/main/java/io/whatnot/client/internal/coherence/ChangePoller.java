@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +32,6 @@ final class ChangePoller {
     private static final int JOINS_MAX = 1_000;
     private static final long RETRY_MILLIS = 200;
 
-    /** How often it asks whether a node of an earlier release has been replaced. */
-    private static final long PROBE_MILLIS = 3_000;
-
     private final CacheClient client;
     private final SessionKeeper sessions;
     private final RestartableTimer nextPoll;
@@ -45,7 +41,6 @@ final class ChangePoller {
     private final Map<Long, Subscription> serving = new LinkedHashMap<>();
 
     private @Nullable Poll running;
-    private boolean isSupported = true;
     private boolean isAskingForTime;
     private long waitMillis;
 
@@ -65,11 +60,6 @@ final class ChangePoller {
         this.waitMillis = Math.min(WAIT_MILLIS_MAX, client.context.options().sessionTtlMillis() / 4);
     }
 
-    /** False while the client's node or its leader is of an earlier release. */
-    boolean isSupported() {
-        return isSupported;
-    }
-
     /** Whether all writers still wait for a reader with this time-out. Needs no lock. */
     boolean isRecent(long timeoutNanos) {
         long now = sessions.leaseNanos();
@@ -79,9 +69,7 @@ final class ChangePoller {
     void add(long lease, Subscription subscription) {
         joining.put(lease, subscription);
         waitMillis = Math.min(waitMillis, subscription.timeoutMillis() / 3);
-        if (!isSupported) {
-            nextPoll.startIfStopped(PROBE_MILLIS);
-        } else if (running == null || running.joins.isEmpty()) { // the leader answers one with joins at once
+        if (running == null || running.joins.isEmpty()) { // the leader answers one with joins at once
             poll();
         }
     }
@@ -92,9 +80,7 @@ final class ChangePoller {
         if (subscription != null) {
             subscription.suspendAt(revision);
         }
-        if (isSupported || client.hasLeft()) { // else each recall would put off the next probe
-            stopIfIdle();
-        }
+        stopIfIdle();
     }
 
     void stopIfIdle() {
@@ -110,7 +96,7 @@ final class ChangePoller {
     private void poll() {
         stop();
         ClientSession session = sessions.current();
-        if (session != null && session.id() != 0 && !(isEmpty() && isSupported)) {
+        if (session != null && session.id() != 0 && !isEmpty()) {
             running = new Poll(session);
             sessions.sender().submit(running.call);
         }
@@ -139,7 +125,7 @@ final class ChangePoller {
         private void writeTo(V1.CacheCall.Builder message) {
             V1.PollCaches.Builder poll = V1.PollCaches.newBuilder().setAfter(serving.isEmpty() ? 0 : revision);
             joins = Set.of();
-            if (isSupported && !joining.isEmpty()) {
+            if (!joining.isEmpty()) {
                 joins = new HashSet<>();
                 joining.entrySet().stream().limit(JOINS_MAX).forEach(join -> {
                     joins.add(join.getKey());
@@ -155,15 +141,7 @@ final class ChangePoller {
         public void answered(Answered answer) {
             running = null;
             Result result = answer.result();
-            if (CacheCall.isUnknownTo(result)) {
-                client.tellOfOlderRelease("A node of the cluster is of an earlier release");
-                support(false);
-                if (!isEmpty()) {
-                    nextPoll.start(PROBE_MILLIS);
-                }
-            } else if (!isSupported) {
-                support(true);
-            } else if (result instanceof Result.CacheChanges changes
+            if (result instanceof Result.CacheChanges changes
                     && session.isOpenIn(Revision.epochOf(changes.revision()))) {
                 try {
                     apply(changes, this);
@@ -187,15 +165,6 @@ final class ChangePoller {
         }
     }
 
-    private void support(boolean now) {
-        if (isSupported != now) {
-            isSupported = now;
-            Stream.concat(joining.values().stream(), serving.values().stream())
-                    .toList()
-                    .forEach(Subscription::restart);
-        }
-    }
-
     private void apply(Result.CacheChanges changes, Poll poll) {
         Map<CacheState, CacheKeys> written = new HashMap<>();
         Map<CacheState, CacheKeys> updating = new HashMap<>();
@@ -207,9 +176,6 @@ final class ChangePoller {
             } else if (subscription != null) {
                 written.put(subscription.cache, change.written());
                 updating.put(subscription.cache, change.updating());
-                if (change.written().without(CacheKeys.STANDING).has(CacheKeys.Kind.STRIPE)) {
-                    client.tellOfOlderRelease("A writer has locked " + subscription.cache + ", as earlier releases do");
-                }
             }
         }
         client.drop(written, updating);

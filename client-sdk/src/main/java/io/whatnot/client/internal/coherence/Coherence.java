@@ -128,19 +128,13 @@ public final class Coherence {
         return cache.client.context.start().isAwaited();
     }
 
-    /** Lets the cache store nothing while it would not hear of marks. Call it before {@link #subscribe}. */
-    public void requireMarks() {
-        cache.client.context.lock().run(() -> cache.needsMarks = true);
-    }
-
     /**
-     * Begins to mark the keys and groups of a commit, at least one. All readers must {@linkplain #requireMarks require marks}.
+     * Begins to mark the keys and groups of a commit, at least one.
      *
      * @param groups groups that cover all the keys. They are marked instead if this client has too many marks
-     * @param excludesOlderReaders whether readers of release 0.5 must also drop all their keys, and store nothing
      */
-    public MarkedCommit mark(CacheKeys keys, Collection<Long> groups, boolean excludesOlderReaders) {
-        return cache.client.context.lock().get(() -> new MarkedCommit(cache, keys, groups, excludesOlderReaders));
+    public MarkedCommit mark(CacheKeys keys, Collection<Long> groups) {
+        return cache.client.context.lock().get(() -> new MarkedCommit(cache, keys, groups));
     }
 
     /**

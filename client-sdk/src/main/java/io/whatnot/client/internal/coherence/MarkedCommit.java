@@ -4,7 +4,6 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.core.model.CacheKeys;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,27 +22,18 @@ public final class MarkedCommit {
     /** Null if it relies on shared marks. */
     private final OwnMarks.@Nullable Element own;
 
-    private final @Nullable Mark standing;
-
     /** Requires the client lock. */
-    MarkedCommit(CacheState cache, CacheKeys keys, Collection<Long> groups, boolean excludesOlderReaders) {
+    MarkedCommit(CacheState cache, CacheKeys keys, Collection<Long> groups) {
         this.cache = cache;
         this.keys = keys;
         WhatnotException refusal = cache.refusal();
         if (refusal != null) {
             this.own = null;
-            this.standing = null;
             this.ready = CompletableFuture.failedFuture(refusal);
             return;
         }
         this.own = cache.ownMarks.put(keys, CacheKeys.of(groups));
-        this.standing = excludesOlderReaders ? cache.sharedMarks.standing() : null;
-        List<Mark> marks =
-                new ArrayList<>(own != null ? List.of(own.mark) : cache.sharedMarks.cover(groups, Mark.WAIT));
-        if (standing != null) {
-            marks.add(standing);
-        }
-        this.ready = Mark.allReady(marks);
+        this.ready = Mark.allReady(own != null ? List.of(own.mark) : cache.sharedMarks.cover(groups, Mark.WAIT));
     }
 
     /** Completes when no process serves or stores the keys. It does so where no user's code may run. If it fails, {@link #cancel}. */
@@ -62,15 +52,11 @@ public final class MarkedCommit {
                 own.delete(outcome -> {
                     if (hasHeld && outcome == OwnMarks.Deletion.MISSING) { // as after the deletion of a tree around it
                         cache.sharedMarks.forget();
-                        invalidate(standing == null ? keys : keys.and(CacheKeys.STANDING));
+                        invalidate(keys);
                     }
                 });
             }
-            CacheKeys lapsed = hasHeld ? CacheKeys.NONE : keys;
-            if (standing != null && !standing.hidesFor(Duration.ZERO)) {
-                lapsed = lapsed.and(CacheKeys.STANDING);
-            }
-            return lapsed.size() == 0 ? CompletableFuture.completedFuture(null) : invalidate(lapsed);
+            return hasHeld ? CompletableFuture.completedFuture(null) : invalidate(keys);
         });
     }
 

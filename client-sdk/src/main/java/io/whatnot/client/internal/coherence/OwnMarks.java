@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnMarks {
     private static final int MARKS_MAX = 200;
 
-    /** The marks of all processes stand for all keys beyond {@link CacheKeys#ITEMS_MAX}, even repeated ones with a leader of release 0.5. */
+    /** The marks of all processes stand for all keys beyond {@link CacheKeys#ITEMS_MAX}. */
     private static final int ITEMS_MAX = 3_000;
 
     /** Beyond it, a commit marks its groups. So large commits that run at the same time leave no shared mark for a minute. */

@@ -1,7 +1,6 @@
 package io.whatnot.client.internal.coherence;
 
 import io.whatnot.core.model.CacheKeys;
-import io.whatnot.core.model.CachePaths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The marks that the writes of a client share in one cache. Nobody deletes them, and a write that finds them in force sends no request.
@@ -19,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class SharedMarks {
     private final CacheState cache;
     private final Map<Long, Mark> byGroup = new LinkedHashMap<>();
-    private @Nullable Mark standing;
 
     SharedMarks(CacheState cache) {
         this.cache = cache;
@@ -51,14 +48,6 @@ final class SharedMarks {
         return mark != null && mark.hidesFor(time);
     }
 
-    /** The mark that keeps readers of release 0.5 from storing. All processes put the same element, which only extends its ttl. */
-    Mark standing() {
-        if (standing == null || !isUsable(standing, Mark.WAIT)) {
-            standing = new Mark(cache, cache.paths.resolve(CachePaths.STANDING_MARK), CacheKeys.STANDING);
-        }
-        return standing;
-    }
-
     private static boolean isUsable(Mark mark, Duration time) {
         return mark.isPending() || mark.hidesFor(time);
     }
@@ -66,6 +55,5 @@ final class SharedMarks {
     /** Somebody may have deleted them. */
     void forget() {
         byGroup.clear();
-        standing = null;
     }
 }

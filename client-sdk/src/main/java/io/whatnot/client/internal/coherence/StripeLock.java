@@ -1,10 +1,8 @@
 package io.whatnot.client.internal.coherence;
 
-import io.whatnot.client.Compare;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.LossReason;
-import io.whatnot.client.Op;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.ErrorCode;
@@ -22,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slow way to reach readers, which works with all releases: an EXCLUSIVE lease on the keys' stripes recalls their leases. Subscribers
- * then find that lease in the leader's history. Readers of earlier releases find that their notes are gone. Both drop these stripes.
+ * The slow way to reach readers, which needs no room for an element: an EXCLUSIVE lease on the keys' stripes recalls their leases.
+ * Subscribers then find that lease in the leader's history, and drop these stripes.
  */
 final class StripeLock {
     /** How often a write begins, if it loses its lease or its session each time before it is ready. */
@@ -58,8 +56,7 @@ final class StripeLock {
                 CacheKeys keys = Objects.requireNonNull(invalidation.keys().get(cache));
                 List<Target> targets = targets(cache, inOrder.size() > CACHES_BY_STRIPE_MAX ? CacheKeys.ALL : keys);
                 steps = steps.thenCompose(before -> acquire(cache, targets, owner, wait))
-                        .thenAccept(held::add)
-                        .thenCompose(granted -> deleteNotes(cache));
+                        .thenAccept(held::add);
             }
             return steps.thenRun(() -> held.forEach(lease -> requireHeld(lease, invalidation)))
                     .whenComplete((nothing, failure) -> held.forEach(LeaseContext::releaseAsync));
@@ -89,17 +86,6 @@ final class StripeLock {
                 .label(CachePaths.WRITER_LABEL)
                 .waitTimeout(wait)
                 .acquireAsync();
-    }
-
-    /** It deletes those of all stripes, so that writes are fast again as soon as the last older process is gone. */
-    static CompletableFuture<Void> deleteNotes(CacheState cache) {
-        String notes = cache.paths.resolve(CachePaths.NOTES).toString();
-        return cache.namespace
-                .transact()
-                .when(Compare.exists(notes))
-                .then(Op.deleteRecursive(notes))
-                .commitAsync()
-                .thenRun(() -> {});
     }
 
     /** A reader that got its lease meanwhile may not have noticed the write. */

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * A client's right to serve the entries of one cache. It needs a SHARED lease on all stripes, which tells the leader whom writers must
  * wait for, and recent answers from the {@link ChangePoller}. Entries outlast the lease, if the leader can tell what was written
  * meanwhile. Guarded by the client lock.
- *
- * <p>A node of an earlier release answers no polls. The client then relies on a lease alone, whose label makes all writers recall it.
  */
 final class Subscription {
     private static final LeaseStamp NO_RIGHT = () -> false;
@@ -56,7 +54,6 @@ final class Subscription {
     private volatile State state = State.IDLE;
     private volatile LeaseStamp right = NO_RIGHT;
     private @Nullable KeptLease lease;
-    private @Nullable WritersWatch writers;
 
     /** The shortest that a cache object has asked for. It never grows, so it is at most that of the lease's label. */
     private long timeoutMillis = Long.MAX_VALUE;
@@ -123,40 +120,33 @@ final class Subscription {
             return;
         }
         state = State.ACTIVE;
-        boolean polls = client.poller.isSupported();
         LeaseRequest request = cache.namespace
                 .lease(cache.paths.resolve(CachePaths.STRIPES).toString())
                 .prefix()
                 .shared()
                 .cached()
                 .waitTimeout(Duration.ZERO)
-                .label(polls ? CachePaths.subscriberLabel(timeoutMillis) : "reader of a cache");
+                .label(CachePaths.subscriberLabel(timeoutMillis));
         context.lock()
                 .later(() -> Futures.attempt(request::acquireAsync)
                         .whenComplete((use, failure) -> context.lock().run(() -> {
                             if (failure == null) {
-                                granted(use, polls);
+                                granted(use);
                             } else {
                                 failed(Futures.causeOf(failure));
                             }
                         })));
     }
 
-    private void granted(LeaseContext use, boolean polls) {
+    private void granted(LeaseContext use) {
         KeptLease kept = KeptLease.after(use, this::leaseEnded);
         lease = kept;
         if (kept == null) {
             failed(null);
         } else if (state == State.CLOSED) {
             release();
-        } else if (polls != client.poller.isSupported()) {
-            restart();
         } else {
             client.poller.add(kept.sequence(), this);
-            if (!polls) {
-                position = 0;
-                writers = new WritersWatch(cache, () -> serve(kept), this::failed);
-            }
         }
     }
 
@@ -166,14 +156,10 @@ final class Subscription {
         ChangePoller poller = client.poller;
         long timeoutNanos = (long) (TimeUnit.MILLISECONDS.toNanos(timeoutMillis)
                 * (1 - context.options().drift()));
-        serve(() -> {
+        right = () -> {
             kept.touch();
             return poller.isRecent(timeoutNanos);
-        });
-    }
-
-    private void serve(LeaseStamp proof) {
-        right = proof;
+        };
         failures = 0;
         hasWarned = false;
         health.clear();
@@ -208,12 +194,6 @@ final class Subscription {
         } else {
             failed(null);
         }
-    }
-
-    /** Takes another lease, because the nodes' release has changed. */
-    void restart() {
-        release();
-        acquire();
     }
 
     /** @param why null if the client could not keep the lease */
@@ -289,10 +269,6 @@ final class Subscription {
             lease = null;
             client.poller.remove(ending.sequence());
             ending.release();
-        }
-        if (writers != null) {
-            writers.close();
-            writers = null;
         }
     }
 

@@ -65,9 +65,7 @@ public final class Update {
 
     private CompletableFuture<LeaseContext> lockStripes() {
         hasStripeLock = true;
-        return under(
-                StripeLock.targets(cache, keys),
-                lease -> StripeLock.deleteNotes(cache).thenCompose(deleted -> confirm(lease)));
+        return under(StripeLock.targets(cache, keys), this::confirm);
     }
 
     /** Releases the lease if the steps fail. */
@@ -99,8 +97,7 @@ public final class Update {
 
     /**
      * Ends an update that is ready, also if the change has failed. If the lease was lost, readers may have loaded the old data again,
-     * so this invalidates the keys once more. So may a reader of an earlier release that has come meanwhile. Fails if it can't rule
-     * that out; the client keeps trying then.
+     * so this invalidates the keys once more. Fails if it can't rule that out; the client keeps trying then.
      */
     public CompletableFuture<Void> finish() {
         LeaseContext lease = ready.join();

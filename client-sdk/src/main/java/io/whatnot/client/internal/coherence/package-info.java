@@ -11,7 +11,7 @@
  *       the readers. What fails goes to {@link PendingInvalidations}. An {@link Update} also holds a lease during the change.
  *   <li><b>Marking.</b> A {@link Mark} hides keys during a {@link MarkedCommit}. {@link OwnMarks} limits and deletes those of single
  *       commits. Other writes use {@link SharedMarks}, which the {@link MarkRenewal} keeps in force for long writers.
- *   <li><b>Beside earlier releases,</b> a writer takes a {@link StripeLock}, and a reader needs a {@link WritersWatch}.
+ *   <li><b>Locking.</b> A writer whose keys can't be put takes a {@link StripeLock} instead.
  * </ul>
  */
 @NullMarked

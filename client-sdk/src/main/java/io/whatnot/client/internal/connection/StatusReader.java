@@ -150,7 +150,13 @@ public final class StatusReader {
                 "",
                 0,
                 0,
-                Map.of());
+                Map.of(),
+                "",
+                0,
+                0,
+                "",
+                Optional.empty(),
+                "");
     }
 
     private static NodeStatus status(String endpoint, V1.StatusReply reply) {
@@ -181,7 +187,7 @@ public final class StatusReader {
                 counts,
                 reply.getClusterId(),
                 reply.getRecoveryLeftMillis(),
-                reply.getLog().isEmpty() ? Revision.epochOf(reply.getRevision()) : reply.getEpoch(), // an older version
+                reply.getEpoch(),
                 reply.getLog(),
                 Optional.of(reply.getLeaderSinceMillis())
                         .filter(since -> since > 0)

@@ -132,11 +132,11 @@ public record WaitsReader(ClientContext context, Wire wire, ClusterView view, Re
             stop();
         }
 
-        /** A refusal says more than a node that is too old, and that says more than a node that is down. */
+        /** A refusal says more than a node that is down. */
         private WhatnotException failure() {
             return failures.stream()
                     .filter(failure -> failure.code() != ErrorCode.UNAVAILABLE)
-                    .min(Comparator.comparing(failure -> failure.code() == ErrorCode.UNSUPPORTED))
+                    .findFirst()
                     .orElseGet(() -> unavailable("could not " + RequestText.of(query) + ": no node answered at "
                             + String.join(", ", questions.keySet())
                             + failures.stream()
@@ -196,20 +196,8 @@ public record WaitsReader(ClientContext context, Wire wire, ClusterView view, Re
                 if (result instanceof Waits waits) {
                     answered(waits);
                 } else {
-                    failed(result instanceof Result.Refused refused ? failureOf(refused) : Errors.unexpected(result));
+                    failed(result instanceof Result.Refused refused ? Errors.of(refused) : Errors.unexpected(result));
                 }
-            }
-
-            /** The query is valid, so a node that calls it invalid does not know it. */
-            private WhatnotException failureOf(Result.Refused refused) {
-                return refused.code() == ErrorCode.INVALID_ARGUMENT
-                        ? new WhatnotException(
-                                ErrorCode.UNSUPPORTED,
-                                Outcome.NOT_APPLIED,
-                                "the node at " + endpoint
-                                        + " keeps no history of waits, because its version is too old;"
-                                        + " upgrade at least one node")
-                        : Errors.of(refused);
             }
 
             @Override

@@ -4,18 +4,14 @@ import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.IdleLimits;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
-import io.whatnot.core.model.Result.Refused;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The cached leases of a client, and the lines of requests for them. Guarded by the client lock. */
 final class CachedLeases {
-    /** How long the client asks for ordinary leases after the cluster has refused a cached one for its feature level. */
-    private static final long UNSUPPORTED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     final IdleLeases idle;
     final Contention contention;
@@ -27,9 +23,6 @@ final class CachedLeases {
     private final Map<LeaseLine.Key, LeaseLine> lines = new HashMap<>();
     /** Also the retired ones. */
     private final Map<LeaseId, CachedLease> leases = new LinkedHashMap<>();
-
-    private boolean wasUnsupported;
-    private long unsupportedNanos;
 
     CachedLeases(ClientContext context) {
         this.context = context;
@@ -62,11 +55,7 @@ final class CachedLeases {
 
     /** Whether to ask the cluster for a cached lease on these targets, or for an ordinary one. */
     boolean isWorthCaching(LeaseLine.Key key) {
-        return !isFull() && !contention.isPaused(key) && !isUnsupported();
-    }
-
-    private boolean isUnsupported() {
-        return wasUnsupported && context.nanoTime() - unsupportedNanos <= UNSUPPORTED_NANOS;
+        return !isFull() && !contention.isPaused(key);
     }
 
     /** See {@link LeaseKeeper#whyNoLeaseIsKept}. */
@@ -75,16 +64,7 @@ final class CachedLeases {
         if (context.options().idleLimits().targetsMax() == 0) {
             return "cachedLeases of the client's builder is 0. Allow one lease for each cache";
         }
-        return isUnsupported() ? "the cluster is below feature level 12. Upgrade its nodes, and raise the level" : null;
-    }
-
-    void unsupported(Refused refused) {
-        if (!wasUnsupported) {
-            context.logger(CachedLeases.class)
-                    .warn("this client takes ordinary leases until the cluster can cache them: {}", refused.message());
-        }
-        wasUnsupported = true;
-        unsupportedNanos = context.nanoTime();
+        return null;
     }
 
     /** Returns the line for these targets. The caller must put a request or a lease into it. */

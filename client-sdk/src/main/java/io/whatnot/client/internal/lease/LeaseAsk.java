@@ -219,10 +219,7 @@ final class LeaseAsk implements LeaseTicket.Receiver {
     public void refused(Refused refused) {
         LeaseCommand.Acquire sent = ticket == null ? asked : ticket.request();
         boolean isTimeOut = refused.code() == ErrorCode.LOCK_TIMEOUT;
-        if (sent.cached() && refused.code() == ErrorCode.UNSUPPORTED) {
-            cached.unsupported(refused);
-            askTheCluster();
-        } else if (isTimeOut && sent.waitMillis() == 0 && asked.waitMillis() > 0) {
+        if (isTimeOut && sent.waitMillis() == 0 && asked.waitMillis() > 0) {
             owner.revealUses();
             askTheCluster();
         } else if ((isTimeOut && asked.waitMillis() > 0) || !repeats().after(refused)) {

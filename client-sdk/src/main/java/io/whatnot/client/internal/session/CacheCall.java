@@ -3,8 +3,6 @@ package io.whatnot.client.internal.session;
 import io.whatnot.client.internal.connection.CallHandler;
 import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.connection.PendingCall;
-import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.concurrent.TimeUnit;
@@ -34,11 +32,6 @@ public final class CacheCall extends PendingCall {
         this.session = session;
         this.waitMillis = waitMillis;
         this.content = content;
-    }
-
-    /** Whether this is the answer of a node of an earlier release. */
-    public static boolean isUnknownTo(Result answer) {
-        return answer instanceof Refused refused && refused.code() == ErrorCode.INVALID_ARGUMENT;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.whatnot.client.Credentials;
-import io.whatnot.core.input.Secrets;
 import io.whatnot.core.model.PasswordHash;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.protocol.v1.WhatnotGrpc;
@@ -70,7 +69,7 @@ public final class PasswordTokens implements Tokens {
             }
         }
         if (isNew) {
-            login(channel, password.password(), wanted);
+            login(channel, wanted);
         }
         return wanted.thenApply(Issued::token);
     }
@@ -115,7 +114,8 @@ public final class PasswordTokens implements Tokens {
         return error;
     }
 
-    private void login(Channel channel, String text, CompletableFuture<Issued> wanted) {
+    private void login(Channel channel, CompletableFuture<Issued> wanted) {
+        String text = password.password();
         String asWritten = password.asWritten();
         boolean differs = !asWritten.equals(text) && asWritten.length() <= PasswordHash.PASSWORD_MAX;
         long startNanos = nanoTime.getAsLong();
@@ -136,15 +136,7 @@ public final class PasswordTokens implements Tokens {
 
                     @Override
                     public void onError(Throwable error) {
-                        // Released nodes check only the spelling that they get.
-                        String unmarked = Secrets.clean(text);
-                        if (Status.fromThrowable(error).getCode() == Status.Code.UNAUTHENTICATED
-                                && text.startsWith("\uFEFF")
-                                && !unmarked.isEmpty()) {
-                            login(channel, unmarked, wanted);
-                        } else {
-                            wanted.completeExceptionally(failed(channel, startNanos, error));
-                        }
+                        wanted.completeExceptionally(failed(channel, startNanos, error));
                     }
 
                     @Override

@@ -103,15 +103,14 @@ class PasswordTokensTest {
     }
 
     @Test
-    void aPasswordFromAFileAlsoWorksWithNodesThatCheckOneSpelling(@TempDir Path folder) throws IOException {
+    void aLoginHasThePasswordAsItsFileSpellsIt(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("password"), "\uFEFFsecret \r\n");
         CompletableFuture<String> token = new PasswordTokens(
                         (Credentials.Password) Credentials.passwordFile("ann", file), () -> nanos)
                 .next(node);
         node.logins.get(0).onClose(Status.UNAUTHENTICATED, new Metadata());
-        node.logins.get(1).onClose(Status.UNAUTHENTICATED, new Metadata());
 
-        assertThat(node.requests).extracting(V1.LoginRequest::getPassword).containsExactly("\uFEFFsecret", "secret");
+        assertThat(node.requests).extracting(V1.LoginRequest::getPassword).containsExactly("\uFEFFsecret");
         assertThat(node.requests.get(0).getAsWritten()).isEqualTo("\uFEFFsecret ");
         assertThat(token).isCompletedExceptionally();
     }

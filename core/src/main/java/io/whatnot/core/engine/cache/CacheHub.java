@@ -159,7 +159,7 @@ public final class CacheHub {
         List<CachePaths> caches = new ArrayList<>();
         for (String path : await.getCachesList()) {
             CachePaths cache = CachePaths.of(await.getNamespace(), path);
-            cache.resolve(CachePaths.NOTES); // refuses a path that leaves no room
+            cache.resolve(CachePaths.MARKS); // refuses a path that leaves no room
             caches.add(cache);
         }
         return caches;
@@ -338,8 +338,8 @@ public final class CacheHub {
         Wait wait = new Wait(call.getRevision(), writtenMillis, clockMillis.getAsLong() + waitMillis, sink);
         for (CachePaths cache : caches) {
             Result denied = view.refuse(session, Right.WRITE, cache);
-            if (denied != null || view.needsLock(cache)) {
-                answer(sink, denied != null ? denied : new Result.CacheReaders(writtenMillis, "", true));
+            if (denied != null) {
+                answer(sink, denied);
                 return;
             }
             view.leasesOf(cache).subscribers().values().forEach(wait.subscribers::addAll);

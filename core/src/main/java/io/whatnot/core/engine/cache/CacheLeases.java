@@ -22,9 +22,8 @@ import java.util.Map;
  *
  * @param subscribers by their sessions. A session can have two for a moment, if the release of one is late
  * @param updating the stripes in which an update is running, and the keys and groups that are marked
- * @param hasOtherReaders whether a reader relies on its lease alone
  */
-record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, boolean hasOtherReaders) {
+record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating) {
     /** The leader reads all marks again when one begins or ends. Beyond so many items, repeated ones included, they stand for all keys. */
     private static final int ITEMS_READ_MAX = 100_000;
 
@@ -37,7 +36,6 @@ record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, 
     static CacheLeases of(CachePaths cache, State state) {
         Map<Long, List<Subscriber>> subscribers = new LinkedHashMap<>();
         List<CacheKeys> updating = new ArrayList<>(marksOf(cache, state));
-        boolean hasOtherReaders = false;
         List<Target> all = List.of(new Target(cache.root(), Scope.PREFIX, Mode.EXCLUSIVE));
         for (Lease lease : state.locks().heldAgainst(cache.namespace(), all, Owner.NOBODY)) {
             for (Target target : lease.targets()) {
@@ -46,11 +44,9 @@ record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, 
                 }
                 if (cache.sectionOf(target.path()).equals(CachePaths.UPDATES)) {
                     updating.add(CachePaths.keysAt(target.path()));
-                } else if (target.mode() == Mode.SHARED && !lease.label().equals(CachePaths.WRITER_LABEL)) {
+                } else if (target.mode() == Mode.SHARED) {
                     long timeoutMillis = CachePaths.timeoutMillisOf(lease.label());
-                    if (timeoutMillis == 0) {
-                        hasOtherReaders = true;
-                    } else {
+                    if (timeoutMillis > 0) {
                         subscribers
                                 .computeIfAbsent(lease.id().session(), session -> new ArrayList<>(1))
                                 .add(new Subscriber(lease.id(), timeoutMillis));
@@ -58,7 +54,7 @@ record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, 
                 }
             }
         }
-        return new CacheLeases(subscribers, CacheKeys.union(updating), hasOtherReaders);
+        return new CacheLeases(subscribers, CacheKeys.union(updating));
     }
 
     private static List<CacheKeys> marksOf(CachePaths cache, State state) {

@@ -81,12 +81,6 @@ final class CacheView {
         return known;
     }
 
-    /** Whether a reader would not hear of a write. One of an earlier release keeps its entries without a lease, if there are notes. */
-    boolean needsLock(CachePaths cache) {
-        return leasesOf(cache).hasOtherReaders()
-                || state.elements().get(cache.namespace(), cache.resolve(CachePaths.NOTES)) != null;
-    }
-
     /** Returns null if the session's user has the right at the cache. */
     Result.@Nullable Refused refuse(long session, Right right, CachePaths cache) {
         return state.access().isOn()

@@ -3,7 +3,6 @@ package io.whatnot.core.engine.keys;
 import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.ingress.DirectCalls;
 import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.state.State;
@@ -64,20 +63,12 @@ final class NamespaceKeeper {
     /** Why the namespace can't be created; null if waiting for a moment may help. */
     @Nullable
     Refused obstacle() {
-        State state = node.state();
-        return state.level() < FeatureLevel.TWELFTH && state.isFounded() && node.hasCaughtUp() ? whyMissing() : limit;
+        return limit;
     }
 
     /** The refusal for a call that has waited for the namespace in vain. */
     Refused whyMissing() {
-        int level = node.state().level();
-        if (level >= FeatureLevel.TWELFTH) {
-            return new Refused(ErrorCode.UNAVAILABLE, "the namespace " + namespace + " is being created; try again");
-        }
-        return new Refused(
-                ErrorCode.UNSUPPORTED,
-                "keys need feature level " + FeatureLevel.TWELFTH + ", and the cluster is at " + level
-                        + ": upgrade all nodes, then run \"whatnot admin level " + FeatureLevel.TWELFTH + "\"");
+        return new Refused(ErrorCode.UNAVAILABLE, "the namespace " + namespace + " is being created; try again");
     }
 
     void close() {

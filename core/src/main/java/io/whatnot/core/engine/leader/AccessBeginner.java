@@ -6,11 +6,9 @@ import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.base.UserList;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;
-import io.whatnot.core.model.User;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -54,8 +52,6 @@ final class AccessBeginner {
         }
         if (gate.isClosed(state)) {
             poll(memory, poll -> begin(choose(poll, memory, state)));
-        } else if (state.epoch() == loop.term()) {
-            poll(memory, poll -> warnIfOutdated(poll, state));
         }
     }
 
@@ -111,23 +107,5 @@ final class AccessBeginner {
             proposer.submit(DecodedRequest.of(request), true, answer -> {});
         }
         loop.scheduleStep(AGAIN_MILLIS, () -> begin(list));
-    }
-
-    /** Below level 12, no command can replace the users of a state that has survived. */
-    private static void warnIfOutdated(UserPoll poll, State state) {
-        UserList kept = UserList.of(state.access(), 0, 0);
-        poll.newest().filter(newest -> !newest.list().hasSameContent(kept)).ifPresent(newest -> {
-            TreeSet<String> removed =
-                    new TreeSet<>(kept.users().stream().map(User::name).toList());
-            newest.list().users().forEach(user -> removed.remove(user.name()));
-            LOG.warn(
-                    "The users and roles of {} are newer than those of the state that survived, but a cluster at"
-                            + " feature level {} can't take them. These removed users are back: {}. Repeat the last"
-                            + " changes of users and roles, then run \"whatnot admin level {}\".",
-                    newest,
-                    state.level(),
-                    removed,
-                    FeatureLevel.TWELFTH);
-        });
     }
 }

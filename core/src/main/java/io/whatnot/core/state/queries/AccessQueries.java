@@ -42,9 +42,7 @@ final class AccessQueries {
         AnswerRoom room = new AnswerRoom(Query.PAGE_MAX);
         Iterator<Permission> rest = access.rights(user).granting(Right.READ).iterator();
         while (rest.hasNext() && room.isLeft()) {
-            Permission whole = rest.next();
-            // Without startsWith, which the SDKs of earlier releases can't read.
-            Permission permission = new Permission(true, whole.rights(), whole.namespaces(), whole.path());
+            Permission permission = rest.next();
             readable.add(permission);
             room.take(permission.toString().getBytes(StandardCharsets.UTF_8).length);
         }

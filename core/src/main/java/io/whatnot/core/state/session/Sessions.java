@@ -17,10 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -293,21 +290,6 @@ public final class Sessions {
     /** Whether images and sizes include the texts of stored refusals. If not, see {@link RefusalTexts}. */
     public boolean textsAreState() {
         return textsAreState;
-    }
-
-    /** The texts of all stored refusals. */
-    public Set<String> refusalTexts() {
-        Set<String> texts = new TreeSet<>();
-        Consumer<Result> add = result -> {
-            if (result instanceof Result.Refused refused) {
-                texts.add(refused.message());
-            }
-        };
-        for (OrderedMap.Entry<Long, Session> session : sessions) {
-            session.value().answers.forEach(answer -> add.accept(answer.value()));
-            session.value().ends.forEach(end -> add.accept(end.value().result()));
-        }
-        return texts;
     }
 
     /** Takes the texts of refusals out of the state. Counts all stored answers and endings again, as an image would. */

@@ -4,10 +4,9 @@
  * <p>gRPC opens and ends each stream, so TLS, tokens, errors and keep-alives are its own. Only the messages pass it by.
  * They travel as frames of an HTTP/2 extension (RFC 9113, section 5.5), which a {@link
  * io.whatnot.core.wire.plain.PlainConnection} takes out before gRPC's decoder. A client offers the extension by a setting.
- * Older nodes and proxies ignore that, and their streams stay with gRPC.
+ * Proxies ignore that, and their streams stay with gRPC.
  *
- * <p>A connection of their own would need its own TLS, name look-up, logins, pings and fall-back, and older nodes would
- * log each attempt as an error.
+ * <p>A connection of their own would need its own TLS, name look-up, logins, pings and fall-back.
  *
  * <p>This is the only package of the module that uses Netty. The SDK and the node bring it.
  *

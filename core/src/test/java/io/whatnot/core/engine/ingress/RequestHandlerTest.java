@@ -119,8 +119,11 @@ final class RequestHandlerTest {
         ReplicatedLog.NodeLevel small = ReplicatedLog.NodeLevel.of("n2", 1).withMemory(FULL);
         log.listener().following(null);
         log.memory = new ReplicatedLog.Memory(1L << 40, 0, 10);
+        log.holdsLevels = true;
         log.listener().leading(2, null);
-        log.askers.forEach(asker -> asker.accept(List.of(small)));
+        while (!log.askers.isEmpty()) {
+            log.askers.remove().accept(List.of(small));
+        }
         ann.open();
 
         assertThat(ResultCodec.decode(ann.ask(register()).getResult()))
@@ -530,22 +533,14 @@ final class RequestHandlerTest {
                                 UnknownFieldSet.Field.newBuilder().addVarint(0).build())
                         .build())
                 .build();
-        for (V1.Request request : changesWith(ifVersionZero)) {
+        List<V1.Request> requests = new ArrayList<>(changesWith(ifVersionZero));
+        requests.addAll(changesWith(V1.Condition.getDefaultInstance()));
+        for (V1.Request request : requests) {
             V1.Answer answer = ann.call(V1.Call.newBuilder().setRequest(request.toByteString()), true);
             assertThat(refusal(answer)).isEqualTo(ErrorCode.INVALID_ARGUMENT);
             assertThat(answer.getResult().getRefused().getMessage()).contains("if_version 0 checks nothing");
             assertThat(answer.getNotProposed()).isTrue();
         }
-    }
-
-    @Test
-    void theEmptyConditionThatTheFirstReleaseSendsChecksNothing() {
-        log.listener().restored(0, new Machine().found(FeatureLevel.NEWEST).state());
-        ann.open();
-        assertThat(changesWith(V1.Condition.getDefaultInstance()))
-                .map(request -> ann.call(V1.Call.newBuilder().setRequest(request.toByteString()), true))
-                .map(answer -> answer.getResult().getKindCase().name())
-                .containsExactly("WRITTEN", "DELETED", "TRANSACTED", "TRANSACTED");
     }
 
     /** A put and a delete with this condition: alone, and in each branch of a transaction. */

@@ -194,21 +194,6 @@ final class KeyServiceTest {
     }
 
     @Test
-    void aClusterAtAnOlderLevelSaysAtOnceWhatToDo() {
-        ScriptedLog older = new ScriptedLog();
-        KeyService service = serve(older);
-        older.apply(EntryCodec.encode(1, List.of(), FeatureLevel.STRICTER_ACCESS));
-
-        service.write(PATIENT, put("a"), answers::add);
-        service.read(PATIENT, ALL, false, answers::add);
-
-        assertThat(answers)
-                .hasSize(2)
-                .allSatisfy(answer -> assertThat(((Result.Refused) answer).message())
-                        .contains("the cluster is at 11", "whatnot admin level 12"));
-    }
-
-    @Test
     void aNameThatElementsHaveTakenIsReportedAndCostsNoFurtherEntries() {
         ScriptedLog taken = new ScriptedLog();
         KeyService service = serve(taken);

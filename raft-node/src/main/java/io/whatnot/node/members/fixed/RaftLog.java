@@ -21,7 +21,6 @@ import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.Replica;
 import io.whatnot.node.raft.base.FatalError;
 import io.whatnot.node.raft.jraft.HandOver;
-import io.whatnot.node.raft.transport.FirstReleaseGuard;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import java.io.IOException;
@@ -72,9 +71,7 @@ public final class RaftLog implements NodeLog {
         this.metadata = folder.metadata();
         this.port = new RaftPort(options.cluster(), options.listen(), options.transport(), folder.isOnDisk());
         this.scheduler = new SystemScheduler("whatnot-raft-peers");
-        port.restrict(
-                this::clusterId,
-                new FirstReleaseGuard(this::votersOrConfiguredNodes, this::hasKnownLeader, scheduler::nanoTime, fatal));
+        port.restrict(this::clusterId);
         this.peerRpc = port.newClient(options.node() + " (peers)");
         this.lostState = new LostState(
                 metadata.metadata(),
@@ -99,14 +96,6 @@ public final class RaftLog implements NodeLog {
 
     Replica replica() {
         return replica;
-    }
-
-    private List<String> votersOrConfiguredNodes() {
-        return rules.keepersOfUsers();
-    }
-
-    private boolean hasKnownLeader() {
-        return replica.hasKnownLeader();
     }
 
     // ---- used by the engine

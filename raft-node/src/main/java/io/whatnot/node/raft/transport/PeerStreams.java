@@ -75,9 +75,7 @@ final class PeerStreams {
             if (closed) { // close() may have missed the channel
                 channel.close();
             }
-            FirstReleaseGuard guard = mine.guard();
-            RaftStream.LevelCheck check = guard == null ? null : answer -> guard.refusal(endpoint, answer);
-            return RaftStream.open(channel, mine.cluster(), mine.clusterId(), mine.node(), lane, check);
+            return RaftStream.open(channel, mine.cluster(), mine.clusterId(), mine.node(), lane);
         });
     }
 

@@ -18,7 +18,6 @@ public final class RaftNodeOptions extends NodeOptions {
     private final @Nullable VoteInterceptor votes;
     private final boolean logOnDisk;
     private @Nullable CommitNotices notices;
-    private @Nullable FirstReleaseGuard guard;
     private @Nullable LogLoop loop;
     private @Nullable Scheduler scheduler;
     private @Nullable Predicate<String> neededWhenIdle;
@@ -107,12 +106,6 @@ public final class RaftNodeOptions extends NodeOptions {
         return this;
     }
 
-    /** Sends requests only to nodes that this guard accepts. */
-    public RaftNodeOptions with(FirstReleaseGuard guard) {
-        this.guard = guard;
-        return this;
-    }
-
     /** Sends this id when a stream opens, so that nodes of other clusters can refuse the stream. */
     public RaftNodeOptions withClusterId(LongSupplier clusterId) {
         this.clusterId = clusterId;
@@ -143,11 +136,6 @@ public final class RaftNodeOptions extends NodeOptions {
 
     long clusterId() {
         return clusterId.getAsLong();
-    }
-
-    @Nullable
-    FirstReleaseGuard guard() {
-        return guard;
     }
 
     ChannelCredentials credentials() {

@@ -4,9 +4,6 @@ import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -72,12 +69,6 @@ public final class RaftRpcServer implements RpcServer {
 
     /** The minimum time between two warnings about refused nodes. */
     private static final long STRANGER_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    /** Only the first release appends this to its name, on the streams for Whatnot's own requests. */
-    private static final String FIRST_RELEASE_SUFFIX = " (aside)";
-
-    /** The lane on which both releases send entries; see {@link FirstReleaseGuard}. */
-    private static final String RELEASES_LOG_LANE = "log";
 
     private final String cluster;
     private final InetSocketAddress address;
@@ -250,13 +241,6 @@ public final class RaftRpcServer implements RpcServer {
         return now - last >= STRANGER_NANOS && strangerNanos.compareAndSet(last, now);
     }
 
-    private static boolean isOfLeaderOrCandidate(Message request) {
-        return request instanceof AppendEntriesRequest
-                || request instanceof InstallSnapshotRequest
-                || request instanceof RequestVoteRequest
-                || request instanceof TimeoutNowRequest;
-    }
-
     /** A leader, as its requests name it. */
     private record Leader(String endpoint, long term) {}
 
@@ -269,7 +253,6 @@ public final class RaftRpcServer implements RpcServer {
         private String lane = "";
         private long remoteClusterId;
         private boolean greeted;
-        private boolean mayBeFirstRelease;
         private boolean over;
         private volatile boolean failed;
         /** Null until the other node has acted as the leader on this stream. */
@@ -319,15 +302,7 @@ public final class RaftRpcServer implements RpcServer {
             if (!acceptCluster()) {
                 return false;
             }
-            if (remote.endsWith(FIRST_RELEASE_SUFFIX)) {
-                if (mayWarnOfStranger()) {
-                    LOG.warn("refused a node that runs the first release. {}", FirstReleaseGuard.RULE);
-                }
-                fail(StreamFailure.Kind.REFUSED, FirstReleaseGuard.RULE);
-                return false;
-            }
             greeted = true;
-            mayBeFirstRelease = lane.equals(RELEASES_LOG_LANE);
             Stream old = streams.put(lane + " of " + remote, this);
             if (old != null) {
                 old.close();
@@ -367,18 +342,6 @@ public final class RaftRpcServer implements RpcServer {
                 fail(StreamFailure.Kind.PROTOCOL, "no handler for " + envelope.getType());
                 return;
             }
-            if (mayBeFirstRelease && isOfLeaderOrCandidate(request)) {
-                // Later releases send heartbeats and votes on their own lane; the first release never opens it.
-                // A leader of a later release that is refused here tries again after its first heartbeat.
-                if (!streams.containsKey(RaftStream.VOTE_LANE + " of " + remote)) {
-                    fail(
-                            StreamFailure.Kind.REFUSED,
-                            "no heartbeat has come on the lane for votes yet. If this lasts: "
-                                    + FirstReleaseGuard.RULE);
-                    return;
-                }
-                mayBeFirstRelease = false;
-            }
             Leader known = sender;
             if (request instanceof AppendEntriesRequest append && (known == null || known.term != append.getTerm())) {
                 sender = new Leader(append.getServerId(), append.getTerm());
@@ -387,9 +350,6 @@ public final class RaftRpcServer implements RpcServer {
         }
 
         private void answer(long id, Message response) {
-            if (id == RaftStream.ONE_WAY) {
-                return;
-            }
             outbox.add(RaftMessageCodec.encode(id, true, response));
             if (outbox.bytes() > UNREAD_BYTES_MAX && !failed) {
                 LOG.warn("{} does not read its answers; closing its stream", remote);

@@ -22,16 +22,10 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     /** The lane for heartbeats and votes, which must not queue behind entries and snapshots. */
     static final String VOTE_LANE = "vote";
 
-    /** The lane for entries and all other requests. Its name tells this version from the releases, which use "log". */
+    /** The lane for entries and all other requests. */
     static final String LOG_LANE = "entries";
 
     static final String FILE_LANE = "file";
-
-    /** The id of a request that wants no response. Release 0.3 sends its commit notices so. */
-    public static final long ONE_WAY = 0;
-
-    /** The id of the request for the other node's level. The ids of other requests count up from 1. */
-    private static final long LEVEL_REQUEST = Long.MAX_VALUE;
 
     /** The stream fails if more than this many bytes are unsent, so that they don't pile up. */
     private static final long UNSENT_BYTES_MAX = 64L << 20;
@@ -39,13 +33,6 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     /** Receives the response to a request, or the reason why there is none. */
     public interface ResponseHandler {
         void complete(@Nullable Object result, @Nullable Throwable failure);
-    }
-
-    /** Judges the other node by its answer to a request for its level. */
-    interface LevelCheck {
-        /** Returns why the node gets no requests; null if it may get them. */
-        @Nullable
-        String refusal(RaftMessages.LevelResponse answer);
     }
 
     private record Pending(ResponseHandler answer, long deadlineNanos) {}
@@ -58,18 +45,10 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     private @Nullable FrameStream<RaftMessages.Frame> stream;
     private @Nullable Outbox<RaftMessages.Message, RaftMessages.Frame> outbox;
 
-    private final @Nullable LevelCheck check;
-    /** Until the check has accepted the other node, requests stay in the outbox. */
-    private volatile boolean accepted;
+    private RaftStream() {}
 
-    private RaftStream(@Nullable LevelCheck check) {
-        this.check = check;
-        this.accepted = check == null;
-    }
-
-    static RaftStream open(
-            Channel channel, String cluster, long clusterId, String node, String lane, @Nullable LevelCheck check) {
-        RaftStream opened = new RaftStream(check);
+    static RaftStream open(Channel channel, String cluster, long clusterId, String node, String lane) {
+        RaftStream opened = new RaftStream();
         FrameStream<RaftMessages.Frame> stream =
                 GrpcStreams.client(RaftGrpc.newStub(channel)::exchange, opened, PeerChannels::callingLoop);
         opened.stream = stream;
@@ -85,10 +64,6 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
                         .setClusterId(clusterId)
                         .setNode(node)
                         .setLane(lane));
-        if (check != null) {
-            first.addMessages(
-                    RaftMessageCodec.encode(LEVEL_REQUEST, false, RaftMessages.LevelRequest.getDefaultInstance()));
-        }
         stream.send(first.build());
         return opened;
     }
@@ -151,10 +126,6 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     @Override
     public void frame(RaftMessages.Frame frame) {
         for (RaftMessages.Message message : frame.getMessagesList()) {
-            if (check != null && message.getId() == LEVEL_REQUEST) {
-                judge(check, message);
-                continue;
-            }
             Pending waiting = calls.take(message.getId());
             if (waiting == null) {
                 continue;
@@ -167,25 +138,10 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
         }
     }
 
-    private void judge(LevelCheck by, RaftMessages.Message answer) {
-        String refusal;
-        try {
-            refusal = by.refusal(RaftMessages.LevelResponse.parseFrom(answer.getBody()));
-        } catch (InvalidProtocolBufferException e) {
-            refusal = "the other node's feature level can't be read: " + e.getMessage();
-        }
-        if (refusal == null) {
-            accepted = true;
-            ready();
-        } else {
-            fail(refusal);
-        }
-    }
-
     @Override
     public void ready() {
         Outbox<RaftMessages.Message, RaftMessages.Frame> to = outbox;
-        if (accepted && to != null) {
+        if (to != null) {
             to.send();
         }
     }

@@ -60,7 +60,7 @@ const next = (last, nodes) => {
   const leader = nodes.find(({ leader }) => leader?.here);
   const known = last.changes[0];
   const now = leader ? `${leader.node} leads, elected in term ${leader.term}` : 'No node leads';
-  const elected = Number(leader?.leaderSinceMillis ?? 0); // a node of an older release does not say it
+  const elected = Number(leader?.leaderSinceMillis ?? 0);
   return {
     nodes,
     problem: null,

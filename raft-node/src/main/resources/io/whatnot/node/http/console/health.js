@@ -17,7 +17,7 @@ import { Refused, duration } from './api.js';
  */
 export const recoveryLeft = (nodes) => {
   const exact = Number(nodes?.find((node) => node.leader?.here)?.recoveryLeftMillis ?? 0);
-  // A leader of an older release does not report a recovery, but its followers may.
+  // The leader may not have answered.
   return exact || Math.max(0, ...(nodes ?? []).map((node) => Number(node.recoveryLeftMillis ?? 0)));
 };
 

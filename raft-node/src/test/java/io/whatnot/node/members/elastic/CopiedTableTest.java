@@ -63,23 +63,4 @@ final class CopiedTableTest {
         world.settle();
         assertThat(world.generation()).isEqualTo(before);
     }
-
-    @Test
-    void anEarlierReleaseIsJoinedWhenItHasWrittenToTheTable() {
-        production.forEach(it -> it.ignoresIntroductions = true);
-        assertThat(world.passUntil(world.start()::isReady)).isLessThan(15_000);
-        assertThat(world.generation()).isEqualTo(before);
-    }
-
-    @Test
-    void aCopyOfAnEarlierReleasesTableWaitsAndNamesTheWayOut() {
-        production.forEach(it -> it.ignoresIntroductions = true);
-        SimulatedInstance staging = startOnCopy(1).get(0);
-        world.pass(90_000);
-        assertThat(staging.waitsFor()).contains("earlier release", "delete the table's rows in the copy");
-
-        world.table.empty();
-        world.passUntil(staging::isReady);
-        assertProductionIsUntouched();
-    }
 }

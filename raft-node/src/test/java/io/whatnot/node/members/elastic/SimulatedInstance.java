@@ -54,7 +54,6 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     boolean hasOtherSecret;
     boolean isCutOff;
     /** As release 565fbcc1 does. */
-    boolean ignoresIntroductions;
     /** Its requests to other instances get lost, while Raft works. */
     boolean isMute;
 
@@ -238,24 +237,16 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
             } else if (other == null) {
                 schedule(0, () -> answer.completeExceptionally(failure(Reason.NOBODY_LISTENS, "connection refused")));
             } else if (other.side == side && !isMute) {
-                other.handler
-                        .apply(
-                                other.ignoresIntroductions
-                                        ? request.toBuilder()
-                                                .clearIntroduction()
-                                                .build()
-                                        : request)
-                        .whenComplete((response, failure) -> {
-                            if (failure == null) {
-                                schedule(world.delay() + world.answerMillis / 2, () -> {
-                                    limit.cancel();
-                                    answer.complete(response);
-                                });
-                            } else if (!other.isStopping
-                                    && !(failure.getCause() instanceof RejectedExecutionException)) {
-                                world.note(failure);
-                            }
+                other.handler.apply(request).whenComplete((response, failure) -> {
+                    if (failure == null) {
+                        schedule(world.delay() + world.answerMillis / 2, () -> {
+                            limit.cancel();
+                            answer.complete(response);
                         });
+                    } else if (!other.isStopping && !(failure.getCause() instanceof RejectedExecutionException)) {
+                        world.note(failure);
+                    }
+                });
             }
         });
         return answer;

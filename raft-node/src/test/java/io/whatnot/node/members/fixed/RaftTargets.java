@@ -35,7 +35,6 @@ import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftMessageCodec;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.transport.RaftRpcServer;
-import io.whatnot.node.raft.transport.RaftStream;
 import io.whatnot.node.raft.v1.RaftMessages;
 import io.whatnot.node.raft.v1.RaftMessages.UsersOfNode;
 import java.io.ByteArrayInputStream;
@@ -112,8 +111,6 @@ public final class RaftTargets {
         }
         StreamFailure end = stream.end;
         if (end == null) {
-            require(!stream.answered().contains(RaftStream.ONE_WAY), "a one-way request was answered");
-            asked.remove(RaftStream.ONE_WAY);
             asked.removeAll(stream.answered());
             require(asked.isEmpty(), "requests that were not answered: " + asked);
         } else {

@@ -20,7 +20,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -590,62 +589,6 @@ final class RaftRpcTest {
 
         raw.assertEnds(Status.Code.FAILED_PRECONDITION);
         assertThat(seen).isEmpty();
-    }
-
-    @Test
-    void aOneWayRequestIsHandledAndGetsNoResponse() {
-        CountDownLatch handled = new CountDownLatch(1);
-        onPing((context, ping) -> {
-            context.sendResponse(pong(ping));
-            handled.countDown();
-        });
-        RawStream raw = new RawStream().hello("n2", RaftStream.VOTE_LANE);
-
-        raw.send(RaftMessageCodec.encode(RaftStream.ONE_WAY, false, ping(1)));
-        await().until(() -> handled.getCount() == 0);
-        raw.send(RaftMessageCodec.encode(1, false, ping(2)));
-
-        await().until(() -> raw.responses.stream().anyMatch(response -> response.getId() == 1));
-        assertThat(raw.responses).hasSize(1);
-    }
-
-    @Test
-    void theFirstReleaseGetsNoEntriesOrVotesThrough() throws Exception {
-        List<Message> handled = new CopyOnWriteArrayList<>();
-        on(AppendEntriesRequest.class, (context, request) -> handled.add(request));
-        on(RequestVoteRequest.class, (context, request) -> handled.add(request));
-        RequestVoteRequest vote = RequestVoteRequest.newBuilder()
-                .setGroupId("test")
-                .setServerId("n1")
-                .setPeerId("n2")
-                .setTerm(1)
-                .setLastLogTerm(0)
-                .setLastLogIndex(0)
-                .setPreVote(false)
-                .build();
-
-        for (Message request : List.of(probe(), vote)) {
-            RawStream old = new RawStream().hello("n1", "log");
-            old.send(RaftMessageCodec.encode(1, false, request));
-            old.assertEnds(Status.Code.FAILED_PRECONDITION);
-        }
-        new RawStream().hello("n1 (aside)", "log").assertEnds(Status.Code.FAILED_PRECONDITION);
-
-        assertThat(handled).isEmpty();
-    }
-
-    @Test
-    void theLatestReleaseGetsItsEntriesThroughOnceItHasOpenedItsLaneForVotes() {
-        answerPings();
-        on(AppendEntriesRequest.class, (context, request) -> context.sendResponse(pong(ping(1))));
-        RawStream votes = new RawStream().hello("n1", RaftStream.VOTE_LANE);
-        votes.send(RaftMessageCodec.encode(1, false, ping(1)));
-        votes.await(1);
-
-        RawStream entries = new RawStream().hello("n1", "log");
-        entries.send(RaftMessageCodec.encode(1, false, probe()));
-
-        entries.await(1);
     }
 
     private static AppendEntriesRequest probe() {

@@ -10,11 +10,14 @@ import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChange;
 import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiParameter;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javassist.CtClass;
@@ -23,6 +26,15 @@ import javassist.Modifier;
 
 /** The program behind scripts/checks/api: lists the changes that break programs of a release, at link time or at compile time. */
 final class ApiComparison {
+    private static final String ACCEPTED = "raft-node/verification/api-check/accepted-breaks.txt";
+
+    /** Only Whatnot implements these interfaces, so they can get methods. */
+    private static final Pattern PROVIDED =
+            Pattern.compile("io\\.whatnot\\.(cache\\.CoherentCache(\\$Change|\\$Lookup)?"
+                    + "|client\\.(Access|Admin|ClaimRequest|Cluster[A-Za-z]+|EventMultiplexer|KeptElement|Leadership.*|LeaseContext"
+                    + "|LeaseRequest|Namespace.*|Peers.*|RateLimiter|Semaphore[A-Za-z]+|SubtreeCache(\\$Contents)?|Topic"
+                    + "|TransactionRequest|WatchRequest|WatchSubscription))");
+
     private final Surface release;
     private final Surface today;
     private final SortedSet<String> breaks = new TreeSet<>();
@@ -32,27 +44,20 @@ final class ApiComparison {
         this.today = today;
     }
 
-    /** The arguments are built checkouts: today's, and then those of the releases. */
-    public static void main(String[] checkouts) {
-        List<Path> today = Jars.of(Path.of(checkouts[0]));
-        boolean isBroken = false;
-        for (String checkout : List.of(checkouts).subList(1, checkouts.length)) {
-            Path release = Path.of(checkout);
-            Set<String> breaks = breaks(Jars.of(release), today);
-            if (breaks.isEmpty()) {
-                System.out.println("The API of the release " + release.getFileName() + " is complete.");
-            } else {
-                isBroken = true;
-                System.err.println("These changes break programs of the release " + release.getFileName() + ":");
-                breaks.forEach(each -> System.err.println("  " + each));
-            }
-        }
-        if (isBroken) {
-            System.err.println(
-                    "Keep each old member beside the new one, and give each new method of an interface a default."
-                            + " See docs/servers/compatibility.md.");
+    /** The arguments are built checkouts: today's, and that of the release. */
+    public static void main(String[] checkouts) throws IOException {
+        Set<String> breaks = breaks(Jars.of(Path.of(checkouts[1])), Jars.of(Path.of(checkouts[0])));
+        List<String> accepted = Files.readAllLines(Path.of(checkouts[0], ACCEPTED)).stream()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+        if (!breaks.equals(Set.copyOf(accepted))) {
+            breaks.stream().filter(each -> !accepted.contains(each)).forEach(each -> System.err.println("+ " + each));
+            accepted.stream().filter(each -> !breaks.contains(each)).forEach(each -> System.err.println("- " + each));
+            System.err.println("The changes that break programs of the release differ from " + ACCEPTED
+                    + ". Accept one only if users gain, and give it an upgrade step in the changelog.");
             System.exit(1);
         }
+        System.out.println("The API of the release is complete, apart from " + accepted.size() + " accepted changes.");
     }
 
     static Set<String> breaks(List<Path> releaseJars, List<Path> todaysJars) {
@@ -81,7 +86,7 @@ final class ApiComparison {
 
     /** japicmp overlooks the abstract methods of a new supertype, such as those of AutoCloseable. */
     private void compareInheritedMethods(CtClass then, CtClass now) {
-        if (release.isOpen(then.getName()) && Modifier.isAbstract(now.getModifiers())) {
+        if (isImplementedByUsers(then.getName()) && Modifier.isAbstract(now.getModifiers())) {
             Set<String> known =
                     abstractMethods(then).map(ApiComparison::signature).collect(Collectors.toSet());
             abstractMethods(now)
@@ -89,6 +94,10 @@ final class ApiComparison {
                     .forEach(method ->
                             breaks.add(now.getName() + ": inherits the abstract method " + method.getLongName()));
         }
+    }
+
+    private boolean isImplementedByUsers(String type) {
+        return release.isOpen(type) && !PROVIDED.matcher(type).matches();
     }
 
     private static Stream<CtMethod> abstractMethods(CtClass type) {
@@ -155,8 +164,7 @@ final class ApiComparison {
         return switch (change) {
             // They clash only with a default of the same signature in an interface of the user.
             case METHOD_NEW_DEFAULT, METHOD_ABSTRACT_NOW_DEFAULT -> true;
-            // Users can't implement a sealed interface.
-            case METHOD_ADDED_TO_INTERFACE -> !release.isOpen(type);
+            case METHOD_ADDED_TO_INTERFACE, METHOD_NOW_ABSTRACT -> !isImplementedByUsers(type);
             default -> false;
         };
     }

@@ -7,12 +7,10 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMember;
-import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
-import io.whatnot.client.Namespace;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,32 +63,6 @@ final class ApiTest {
                 .isEmpty();
     }
 
-    /** The compiler can't notice a missing method if it has a default. */
-    @Test
-    void ourImplementationsOverrideEveryDefaultThatThrows() {
-        List<JavaMethod> throwing = API.stream()
-                .map(CLASSES::get)
-                .filter(JavaClass::isInterface)
-                .flatMap(type -> type.getMethods().stream())
-                .filter(ApiTest::throwsUnsupported)
-                .toList();
-        assertThat(throwing).contains(CLASSES.get(Namespace.class).getMethod("pools"));
-
-        Set<String> missing = new TreeSet<>();
-        for (JavaMethod method : throwing) {
-            List<JavaClass> implementations = method.getOwner().getAllSubclasses().stream()
-                    .filter(type -> !type.getModifiers().contains(JavaModifier.ABSTRACT))
-                    .toList();
-            assertThat(implementations)
-                    .as("implementations of %s", method.getOwner().getName())
-                    .isNotEmpty();
-            implementations.stream()
-                    .filter(type -> !overrides(type, method))
-                    .forEach(type -> missing.add(type.getName() + " must override " + method.getFullName()));
-        }
-        assertThat(missing).isEmpty();
-    }
-
     private static Stream<JavaType> typesOf(JavaMember member) {
         Stream<JavaClass> thrown =
                 member instanceof JavaCodeUnit unit ? unit.getExceptionTypes().stream() : Stream.empty();
@@ -106,19 +78,6 @@ final class ApiTest {
     private static boolean isVisible(JavaMember member) {
         return member.getModifiers().contains(JavaModifier.PUBLIC)
                 || member.getModifiers().contains(JavaModifier.PROTECTED);
-    }
-
-    private static boolean throwsUnsupported(JavaMethod method) {
-        return method.getCallsFromSelf().stream()
-                .anyMatch(call -> call.getTargetOwner().isEquivalentTo(UnsupportedOperationException.class)
-                        || call.getTarget().getRawReturnType().isEquivalentTo(UnsupportedOperationException.class));
-    }
-
-    private static boolean overrides(JavaClass type, JavaMethod method) {
-        return type.getAllMethods().stream()
-                .anyMatch(own -> !own.getOwner().isInterface()
-                        && own.getName().equals(method.getName())
-                        && own.getRawParameterTypes().equals(method.getRawParameterTypes()));
     }
 
     /** Leaves out the libraries and the servers' code. They are large, and don't know the SDK's interfaces. */

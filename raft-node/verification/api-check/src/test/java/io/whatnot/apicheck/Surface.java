@@ -41,9 +41,6 @@ final class Surface {
 
     Surface(List<Path> jars) {
         jars.forEach(this::read);
-        if (!types.containsKey(Mark.INTERNAL.annotation)) {
-            marks.putAll(UnmarkedReleases.marks());
-        }
     }
 
     SortedSet<String> api() {

@@ -202,7 +202,7 @@ final class CacheHandle implements Cache {
         if (current != null && !current.equals(miss.scope)) {
             miss.discard(SpringReason.OTHER_SCOPE); // it may show the data of that scope
         } else if (call != null && call.isInReactiveTransaction()) {
-            miss.discardAsUnproven(SpringReason.REACTIVE_TRANSACTION);
+            miss.discard(SpringReason.REACTIVE_TRANSACTION);
         } else {
             miss.store(() -> cache.wrap(value));
         }

@@ -56,9 +56,4 @@ final class Miss {
     void discard(Reason why) {
         cache.core().discard(lookup, why);
     }
-
-    /** The same for a transaction of unknown age, which also has a meter of its own. */
-    void discardAsUnproven(Reason why) {
-        cache.core().isProven(new SourceAge.Unknown(why), lookup);
-    }
 }

@@ -25,8 +25,6 @@ public final class DirectoryView {
 
     private long nonce;
     private long writtenNonce;
-    /** Since the nonce was drawn. */
-    private Directory.@Nullable Listing first;
 
     private Directory.@Nullable Listing latest;
     private @Nullable Long listedSince;
@@ -43,7 +41,6 @@ public final class DirectoryView {
     public void drawNonce() {
         nonce = random.nextLong() | 1;
         writtenNonce = 0;
-        first = null;
     }
 
     /** Enters this instance. Completes with the entries by endpoint. */
@@ -63,7 +60,6 @@ public final class DirectoryView {
 
     private void entered(long sent, Directory.Listing listing) {
         writtenNonce = sent;
-        first = first == null ? listing : first;
         latest = listing;
         if (listedSince == null || listing.wasMissing()) {
             listedSince = loop.now();
@@ -117,22 +113,8 @@ public final class DirectoryView {
             case TABLE_CHECK_OTHER -> "it runs, but uses another database, of which this one seems to be a copy";
             case TABLE_CHECK_OPEN, UNRECOGNIZED ->
                 "it runs, but has not found this instance in the table yet. If that lasts, check that it reaches the database";
-            case TABLE_CHECK_NONE ->
-                wasSeenWriting(other)
-                        ? ""
-                        : "it runs an earlier release, and has not written to this table yet. If this database is a copy of its own, delete the table's rows in the copy";
+            case TABLE_CHECK_NONE -> "it runs, but finds its peers in another way than by this table";
         };
         return why.isEmpty() ? null : new Absence(Reason.OTHER, why, other, check == TableCheck.TABLE_CHECK_OTHER);
-    }
-
-    /** An earlier release looks for no nonce. But its leader renews the record, and without a leader it enters itself. */
-    private boolean wasSeenWriting(Report other) {
-        if (first == null || latest == null) {
-            return false;
-        }
-        Directory.Entry entry = latest.entries().get(other.endpoint());
-        return entry != null
-                && (!entry.equals(first.entries().get(other.endpoint()))
-                        || (latest.recordVersion() != 0 && latest.recordVersion() != first.recordVersion()));
     }
 }

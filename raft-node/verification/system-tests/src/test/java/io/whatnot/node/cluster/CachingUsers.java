@@ -30,13 +30,6 @@ final class CachingUsers {
         this.writer = CoherentCache.in(this.other, "/rows").build(key -> database.get());
     }
 
-    /** Below level 12 all works, with ordinary leases and without hits. */
-    void assertNothingIsCached() throws InterruptedException {
-        assertRightResults();
-        assertThat(staysWithItsClient()).isFalse();
-        assertThat(reader.stats().hits()).isZero();
-    }
-
     /** The same clients begin to cache by themselves. */
     void awaitCaching() throws InterruptedException {
         await("a cached lease").atMost(Duration.ofMinutes(2)).until(this::staysWithItsClient);

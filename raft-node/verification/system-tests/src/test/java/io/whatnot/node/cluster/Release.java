@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A release that today's code must stay compatible with. scripts/lib/releases.sh has the list. */
+/** A release whose data must open. The programs and nodes of the latest one must also keep working. scripts/lib/releases.sh has the list. */
 record Release(String commit) {
     /** Has a folder for each release, and the script and program that all releases share. */
     static final Path RESOURCES = Path.of("src/test/resources/releases").toAbsolutePath();
@@ -27,10 +27,6 @@ record Release(String commit) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    static Release first() {
-        return all().get(0);
     }
 
     static Release latest() {
@@ -83,17 +79,7 @@ record Release(String commit) {
         return fromLevelFourteen().contains(this);
     }
 
-    /** The releases whose jars this run uses: the latest, or all with {@code -Dreleases=all}. */
-    static List<Release> built() {
-        return "all".equals(System.getProperty("releases")) ? all() : List.of(latest());
-    }
-
-    /** The latest release can stand for this one's API, which it has completely. */
-    Release builtOrLatest() {
-        return built().contains(this) ? this : latest();
-    }
-
-    /** The jars of this release. scripts/checks/compatibility builds them. */
+    /** The jars of this release. scripts/checks/compatibility builds those of the latest. */
     Jars jars() {
         String folder = System.getenv().getOrDefault("WHATNOT_RELEASES_DIR", "../../../target/releases");
         return new Jars(commit, Path.of(folder, commit));

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Writes the test resources of a release with the release's own jars: data folders, reports, an export, backups, the record of an
- * elastic cluster, and the output of its program and script. {@code scripts/checks/compatibility --record COMMIT} runs it.
+ * elastic cluster, and the output of its program and script. {@code scripts/checks/compatibility --record} runs it.
  */
 final class ReleaseRecorder {
     private final Release release;
@@ -44,21 +44,17 @@ final class ReleaseRecorder {
         recorder.recordData("memory");
         recorder.recordData("rocksdb");
         recorder.recordPrograms();
-        if (recorder.release.hasLevelTwelve()) {
-            Path service = new UserPrograms(recorder.release, work).compileService();
-            recorder.recordKeysAndCaches(service);
-            recorder.recordElasticRecord(service);
-            if (recorder.release.hasLevelThirteen()) {
-                recorder.recordTableOfPeers(service);
-            }
-        }
+        Path service = new UserPrograms(recorder.release, work).compileService();
+        recorder.recordKeysAndCaches();
+        recorder.recordElasticRecord(service);
+        recorder.recordTableOfPeers(service);
         delete(work);
         System.out.println(
                 "Wrote " + recorder.recorded + ". Read the files *.out and *.report before you commit them.");
     }
 
     private void recordData(String log) throws Exception {
-        Path certificates = release.hasAccessControl() ? work : null;
+        Path certificates = work;
         Path data = work.resolve(log);
         // After a start that loses its log, neither the term nor the epoch has the value of a new folder.
         StoredNode earlier = StoredNode.atFreePorts(data, "memory", certificates);
@@ -83,21 +79,19 @@ final class ReleaseRecorder {
     }
 
     /** Keys, cached leases and the elements of a cache, each in the snapshot and in the log. */
-    private void recordKeysAndCaches(Path service) throws Exception {
+    private void recordKeysAndCaches() throws Exception {
         Path data = work.resolve("keys");
         StoredNode node = StoredNode.withKeys(data);
         try (NodeProcess process = start(node);
                 EtcdCaller etcd = node.etcdCaller();
-                ServiceProcess caching = startCachingClient(service, node);
+                ServiceProcess caching = startCachingClient(node);
                 NamespaceManager client =
                         SampleData.client(null).name("recorder").connect(node.endpoint())) {
             SampleKeys keys = new SampleKeys(etcd);
             await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(keys::compact);
             keys.store("/in-snapshot/");
-            if (release.hasAllInOne()) {
-                caching.ask("invalidate 0");
-                publish(caching, client);
-            }
+            caching.ask("invalidate 0");
+            publish(caching, client);
             putLastingMessage(client, "/in-snapshot/topic");
             caching.ask("write 0 first");
             caching.ask("read 3");
@@ -110,13 +104,11 @@ final class ReleaseRecorder {
             caching.ask("count");
             keys.store("in-log/");
             putLastingMessage(client, "/in-log/topic");
-            if (release.hasAllInOne()) {
-                publish(caching, client);
-                caching.ask("invalidate 1");
-                caching.ask("create");
-                caching.ask("add 1 code");
-                caching.ask("raise-and-stall 1"); // leaves a mark
-            }
+            publish(caching, client);
+            caching.ask("invalidate 1");
+            caching.ask("create");
+            caching.ask("add 1 code");
+            caching.ask("raise-and-stall 1"); // leaves a mark
 
             List<String> backup = UserPrograms.java(
                     release.jars().clientClassPath(),
@@ -133,10 +125,7 @@ final class ReleaseRecorder {
         keep(data, recorded.resolve("keys"));
     }
 
-    private ServiceProcess startCachingClient(Path service, StoredNode node) throws IOException {
-        if (!release.hasAllInOne()) {
-            return ServiceProcess.client(release.jars(), service, node.endpoint(), work, SampleData.SESSION_TTL);
-        }
+    private ServiceProcess startCachingClient(StoredNode node) throws IOException {
         Path classes = new UserPrograms(release, work).compileAllInOneService();
         return ServiceProcess.allInOneClient(release.jars(), classes, node.endpoint(), work, SampleData.SESSION_TTL);
     }
@@ -150,13 +139,8 @@ final class ReleaseRecorder {
 
     /** A message that outlasts the recording, and so do its temporary parents. */
     private void putLastingMessage(NamespaceManager client, String topic) throws InterruptedException {
-        if (release.hasLevelFourteen()) {
-            client.namespace("shop")
-                    .put(
-                            topic + "/topic-message",
-                            Value.of("lasting"),
-                            Put.with().ttl(Duration.ofDays(1)));
-        }
+        client.namespace("shop")
+                .put(topic + "/topic-message", Value.of("lasting"), Put.with().ttl(Duration.ofDays(1)));
     }
 
     /** The record that a crashed instance leaves. Its tokens are far ahead of the clock, so only the record knows them. */

@@ -10,15 +10,15 @@ import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Stream;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What users wrote for a release works with today's node, before and after they update their client. The output must be
+ * What users wrote for the latest release works with today's node, before and after they update their client. The output must be
  * what the release's own client printed with the release's own node; see {@link ReleaseRecorder}.
  */
 @Tag("releases")
@@ -28,15 +28,15 @@ final class ReleasedProgramsTest {
     @SuppressWarnings("NullAway.Init")
     private Path folder;
 
-    static Stream<Arguments> releasesAndClients() {
-        return Stream.concat(
-                Release.all().stream().map(release -> Arguments.of(release, Jars.TODAY)),
-                Release.built().stream().map(release -> Arguments.of(release, release.jars())));
+    private final Release release = Release.latest();
+
+    static List<Jars> clients() {
+        return List.of(Jars.TODAY, Release.latest().jars());
     }
 
-    @ParameterizedTest(name = "the program of {0} with the SDK of {1}")
-    @MethodSource("releasesAndClients")
-    void aCompiledProgramPrintsTheSame(Release release, Jars client) throws Exception {
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aCompiledProgramPrintsTheSame(Jars client) throws Exception {
         try (TestCluster today = TestCluster.start(folder, 1)) {
             String output = new UserPrograms(release, folder).runProgram(client, today.endpoint(0));
 
@@ -44,9 +44,9 @@ final class ReleasedProgramsTest {
         }
     }
 
-    @ParameterizedTest(name = "the script of {0} with the command line of {1}")
-    @MethodSource("releasesAndClients")
-    void aScriptPrintsTheSame(Release release, Jars client) throws Exception {
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aScriptPrintsTheSame(Jars client) throws Exception {
         try (TestCluster today = TestCluster.start(folder, 1)) {
             String output = new UserPrograms(release, folder).runScript(client, today.endpoint(0));
 
@@ -54,22 +54,8 @@ final class ReleasedProgramsTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("io.whatnot.node.cluster.Release#all")
-    void aProgramWithAFakeOfEveryInterfaceStillCompiles(Release release) throws Exception {
-        Path fakes = Files.writeString(
-                folder.resolve("Fakes.java"),
-                Fakes.sourceFor(release.builtOrLatest().jars()));
-
-        Path classes = new UserPrograms(release, folder).compile(Jars.TODAY, fakes);
-
-        assertThat(classes.resolve("FakeNamespace.class")).exists();
-        assertThat(classes.resolve("FakeNamespaceManagerBuilder.class")).exists();
-    }
-
-    @ParameterizedTest
-    @MethodSource("io.whatnot.node.cluster.Release#built")
-    void aReleasedClientGetsPastTheIdleLeasesOfACachingOne(Release release) throws Exception {
+    @Test
+    void aReleasedClientGetsPastTheIdleLeasesOfACachingOne() throws Exception {
         try (TestCluster today = TestCluster.start(folder, 1);
                 NamespaceManager caching = NamespaceManager.builder()
                         .name("caching")
@@ -92,8 +78,8 @@ final class ReleasedProgramsTest {
                             "held /written EXCLUSIVE caching",
                             "held /used EXCLUSIVE caching",
                             "waited",
-                            "try succeeded after " + (release.hasLevelTwelve() ? "[]" : "[LOCK_TIMEOUT]"),
-                            "put succeeded after " + (release.hasLevelTwelve() ? "[]" : "[LOCKED]"),
+                            "try succeeded after []",
+                            "put succeeded after []",
                             "in use false",
                             "exit code 0");
             assertThat(used.isHeld()).isTrue();

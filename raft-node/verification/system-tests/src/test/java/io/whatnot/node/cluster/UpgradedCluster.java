@@ -50,9 +50,7 @@ final class UpgradedCluster implements AutoCloseable {
                 "--raft.log=" + log,
                 "--raft.digestEntries=100",
                 "--raft.snapshotEntries=" + SNAPSHOT_ENTRIES));
-        if (release.hasLevelTwelve()) {
-            settings.add(ProcessCluster.WITH_ETCD);
-        }
+        settings.add(ProcessCluster.WITH_ETCD);
         ProcessCluster processes =
                 ProcessCluster.start(folder, NODES, release.jars().nodeFlags(), settings.toArray(String[]::new));
         UpgradedCluster cluster = new UpgradedCluster(processes, release.jars());

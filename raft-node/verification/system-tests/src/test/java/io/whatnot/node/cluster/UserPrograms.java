@@ -39,9 +39,7 @@ final class UserPrograms {
     /** Compiles the service against its release, with that release's sample of a platform. */
     Path compileService() throws IOException {
         List<Path> sources = sourcesOfService();
-        if (release.hasLevelThirteen()) {
-            sources.add(Release.RESOURCES.resolve("DatabaseService.java"));
-        }
+        sources.add(Release.RESOURCES.resolve("DatabaseService.java"));
         return compile(release.jars(), release.jars().serviceClassPath(), sources);
     }
 
@@ -73,11 +71,9 @@ final class UserPrograms {
         return classes;
     }
 
-    /** Compiles the program against its release, or the latest if that is not built, and runs it with these jars. Returns its output and exit code. */
+    /** Compiles the program against its release, and runs it with these jars. Returns its output and exit code. */
     String runProgram(Jars jars, String endpoint) throws IOException, InterruptedException {
-        String classPath = jars.clientClassPath()
-                + File.pathSeparator
-                + compile(release.builtOrLatest().jars());
+        String classPath = jars.clientClassPath() + File.pathSeparator + compile(release.jars());
         return run(java(classPath, "Program", endpoint), Map.of());
     }
 

@@ -1,7 +1,6 @@
 package io.whatnot.hibernate.internal.cluster;
 
 import io.whatnot.core.model.CacheKeys;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,9 +20,6 @@ public final class Changes {
 
     /** Each with its role. */
     private final Map<Long, Long> keys = new HashMap<>();
-
-    /** The collections that readers of release 0.5 must drop as a whole, because theirs don't fall with an element. */
-    private final Set<Long> ofOlderReaders = new HashSet<>();
 
     public void addGroup(long group) {
         if (groups.add(group)) {
@@ -53,7 +49,6 @@ public final class Changes {
     /** For a row that may have left a collection whose owner is unknown. */
     public void addElement(long collection, Object id) {
         add(collection, Hashes.asElement(id));
-        ofOlderReaders.add(collection);
     }
 
     public boolean isEmpty() {
@@ -73,30 +68,12 @@ public final class Changes {
     }
 
     CacheKeys items() {
-        return of(groups, keys.keySet());
+        return CacheKeys.of(
+                Stream.concat(groups.stream(), keys.keySet().stream()).toList());
     }
 
-    /** Whether {@link #items} would leave old values with readers of release 0.5. */
-    boolean missesOlderReaders() {
-        return !groups.containsAll(ofOlderReaders);
-    }
-
-    /** What reaches the readers of all releases. */
-    CacheKeys itemsForAllReaders() {
-        return items().and(of(ofOlderReaders, Set.of()));
-    }
-
-    /** The groups that cover all of them, for the readers of all releases. */
+    /** The groups that cover all of them. */
     List<Long> wholeGroups() {
-        return Stream.of(groups, keys.values(), ofOlderReaders)
-                .flatMap(Collection::stream)
-                .distinct()
-                .toList();
-    }
-
-    private static CacheKeys of(Set<Long> some, Set<Long> more) {
-        return CacheKeys.of(Stream.concat(some.stream(), more.stream())
-                .mapToLong(Long::longValue)
-                .toArray());
+        return Stream.concat(groups.stream(), keys.values().stream()).distinct().toList();
     }
 }

@@ -38,7 +38,6 @@ public final class ClusterLink implements WaitLimit.Subject {
     public ClusterLink(Namespace namespace, Duration readerTimeout, Supplier<WaitLimit> waitLimit, long entriesMax) {
         this.waitLimit = waitLimit;
         this.coherence = Coherence.of(namespace, PATH, entriesMax, readerTimeout, System::nanoTime);
-        coherence.requireMarks();
         CountDownLatch started = new CountDownLatch(1);
         coherence.subscribe().thenRun(started::countDown);
         LoadQueue.await(started, START_WAIT);
@@ -57,7 +56,7 @@ public final class ClusterLink implements WaitLimit.Subject {
     /** Hides the changes from all processes. Returns what must run after their commit. */
     public Runnable beforeCommit(Changes changes) {
         awaitStart(changes, REFUSED);
-        MarkedCommit commit = coherence.mark(changes.items(), changes.wholeGroups(), changes.missesOlderReaders());
+        MarkedCommit commit = coherence.mark(changes.items(), changes.wholeGroups());
         try {
             await(waitLimit.get().admit(this, commit.ready()), REFUSED);
         } catch (RuntimeException e) {
@@ -105,9 +104,7 @@ public final class ClusterLink implements WaitLimit.Subject {
 
     /** The same without waiting. */
     public CompletableFuture<Void> invalidateLater(Changes changes) {
-        return new WriteSet()
-                .add(coherence, changes.itemsForAllReaders())
-                .invalidateUnattended(Owners.FRESH, Mark.WAIT);
+        return new WriteSet().add(coherence, changes.items()).invalidateUnattended(Owners.FRESH, Mark.WAIT);
     }
 
     private static void await(CompletableFuture<Void> step, String consequence) {

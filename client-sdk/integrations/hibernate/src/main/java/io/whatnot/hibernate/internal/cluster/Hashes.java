@@ -14,7 +14,6 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,11 +78,6 @@ public final class Hashes {
     /** The item that is written when this row is. */
     public static long ofRow(long role, @Nullable Object id) {
         return isComparable(id) ? key(role, id) : anyText(role);
-    }
-
-    /** The same, and the key by which writers of release 0.5 name any row. */
-    public static LongStream allOfRow(long role, @Nullable Object id) {
-        return isComparable(id) ? LongStream.of(key(role, id)) : LongStream.of(key(role, id), anyText(role));
     }
 
     /** The item that is written when an element may have left a collection of this role, or moved in it. */

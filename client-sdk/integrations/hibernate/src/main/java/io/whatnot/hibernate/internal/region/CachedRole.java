@@ -67,9 +67,7 @@ abstract class CachedRole implements CachedDomainDataAccess {
     /** Statements name a row by its columns, and Hibernate's calls by the disassembled id. Both mostly give the same hash. */
     final LongStream itemsOfRow(
             SharedSessionContractImplementor session, EntityPersister entity, Object id, Object disassembled) {
-        return LongStream.concat(
-                        Hashes.allOfRow(role, disassembled),
-                        LongStream.of(Hashes.ofRow(role, KeyColumns.idOf(entity, id, session))))
+        return LongStream.of(Hashes.ofRow(role, disassembled), Hashes.ofRow(role, KeyColumns.idOf(entity, id, session)))
                 .distinct();
     }
 
