@@ -1,11 +1,8 @@
 package io.whatnot.core.wire;
 
-import java.net.UnknownHostException;
-import java.net.InetAddress;
-import io.netty.util.NetUtil;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import java.io.ByteArrayInputStream;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -22,7 +19,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a key with its certificate (RFC 5280, section 4.1). The JDK has no API for this, and its {@code keytool} would write the key
@@ -51,7 +50,8 @@ final class CertificateMaker {
     /** The extension with the names of a cluster's nodes. */
     static String ofNodes(String cluster, List<String> hosts) {
         Stream<byte[]> uri = Stream.of(Der.encode(URI, ascii(TlsFiles.nodeName(cluster))));
-        byte[][] names = Stream.concat(hosts.stream().map(CertificateMaker::host), uri).toArray(byte[][]::new);
+        byte[][] names =
+                Stream.concat(hosts.stream().map(CertificateMaker::host), uri).toArray(byte[][]::new);
         byte[] value = Der.encode(Der.OCTET_STRING, Der.encode(Der.SEQUENCE, names));
         return HexFormat.of().formatHex(Der.encode(Der.SEQUENCE, hex(SUBJECT_ALTERNATIVE_NAME), value));
     }
@@ -66,11 +66,13 @@ final class CertificateMaker {
         } catch (UnknownHostException noAddress) {
             // refused below
         }
-        throw new IllegalArgumentException("\"" + host + "\" is neither a host name nor an IP address; write it without a port");
+        throw new IllegalArgumentException(
+                "\"" + host + "\" is neither a host name nor an IP address; write it without a port");
     }
 
     /** @param issuer null for a self-signed certificate */
-    static CertifiedKey create(String name, String extension, Instant from, Instant until, @Nullable CertifiedKey issuer) {
+    static CertifiedKey create(
+            String name, String extension, Instant from, Instant until, @Nullable CertifiedKey issuer) {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -92,7 +94,8 @@ final class CertificateMaker {
         }
     }
 
-    private static byte[] content(String name, String extension, KeyPair keys, Instant from, Instant until, @Nullable CertifiedKey issuer) {
+    private static byte[] content(
+            String name, String extension, KeyPair keys, Instant from, Instant until, @Nullable CertifiedKey issuer) {
         byte[] serial = new byte[16];
         new SecureRandom().nextBytes(serial);
         serial[0] = 1; // positive, and without a leading zero
@@ -104,7 +107,9 @@ final class CertificateMaker {
                 hex(VERSION_3),
                 Der.encode(Der.INTEGER, serial),
                 hex(ECDSA_WITH_SHA256),
-                issuer == null ? subject : issuer.chain().get(0).getSubjectX500Principal().getEncoded(),
+                issuer == null
+                        ? subject
+                        : issuer.chain().get(0).getSubjectX500Principal().getEncoded(),
                 Der.encode(Der.SEQUENCE, time(from), time(until)),
                 subject,
                 keys.getPublic().getEncoded(),
