@@ -41,6 +41,9 @@ public final class LockTrace {
     /** A list of blockers gives up on a target after so many locks of the owner that asks. */
     static final int OWN_LOCKS_MAX = 1_000;
 
+    /** It also gives up after so many earlier requests, if it finds too few that the request may not pass. */
+    private static final int EARLIER_MAX = 128;
+
     private final Locks locks;
     private final Predicate<Target> shown;
     private final boolean showsAll;
@@ -188,13 +191,15 @@ public final class LockTrace {
             found.sort(LEASES_BY_TARGET); // the search meets a lease at its first target, which may be hidden
         }
         WaitSearch search = new WaitSearch(locks, request, new SearchBudget(locks));
+        int looksMax = locks.isBounded() && showsAll ? EARLIER_MAX : Integer.MAX_VALUE;
         for (Target target : wanted) {
+            int[] looks = new int[1];
             locks.queues().visit(request.namespace(), target, request.arrival(), arrival -> {
                 WaitingRequest earlier = locks.byArrival(arrival);
                 if (found.size() < max && !isFound(found, null, earlier) && locks.isBehind(request, arrival, search)) {
                     addIfShown(found, null, earlier, conflicting(earlier.targets(), target));
                 }
-                return found.size() < max;
+                return found.size() < max && ++looks[0] < looksMax;
             });
         }
         return found;

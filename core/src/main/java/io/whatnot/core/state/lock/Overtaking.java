@@ -29,6 +29,9 @@ final class Overtaking {
 
     /** True only if all earlier requests that conflict with this one wait for its owner. */
     static boolean isProven(Locks locks, WaitingRequest asked) {
+        if (SearchBudget.isEntrySpent(locks)) {
+            return false;
+        }
         Overtaking proof = new Overtaking(locks, asked);
         proof.findOwners();
         return asked.targets().stream()
@@ -82,6 +85,7 @@ final class Overtaking {
     }
 
     private boolean isHeldByOwners(Target target) {
+        locks.countSteps(owners.size() * (1 + target.path().depth()));
         return owners.stream().anyMatch(owner -> locks.holdings().oneAgainst(owner, asked.namespace(), target) != null);
     }
 }

@@ -28,11 +28,15 @@ final class SearchBudget {
         this.locks = locks;
         if (!locks.isBounded()) {
             left = STEPS_MAX_BELOW_15;
-        } else if (locks.stepsOfEntry() >= ENTRY_STEPS_MAX) {
+        } else if (isEntrySpent(locks)) {
             left = STEPS_MIN;
         } else {
             left = locks.waitingCount() <= FEW_REQUESTS ? STEPS_MAX_WITH_FEW : STEPS_MAX;
         }
+    }
+
+    static boolean isEntrySpent(Locks locks) {
+        return locks.stepsOfEntry() >= ENTRY_STEPS_MAX;
     }
 
     /** Takes steps, and returns whether the search may go on. */
