@@ -68,7 +68,7 @@ public final class LineReader {
         return text;
     }
 
-    /** The number of the line that was read last. The first line has the number 1. */
+    /** The number of the line that was read or refused last. The first line has the number 1. */
     public long number() {
         return number;
     }
@@ -86,7 +86,7 @@ public final class LineReader {
             return null;
         }
         requireShort(line.length());
-        if (number == 0 && line.indexOf(0) >= 0) { // UTF-16, which would pass as UTF-8
+        if (number == 0 && (line.startsWith("\0") || line.startsWith("\0", 1))) { // UTF-16, which would pass as UTF-8
             throw refusal(NOT_UTF_8);
         }
         try {
@@ -109,6 +109,7 @@ public final class LineReader {
     }
 
     private IllegalArgumentException refusal(String why) {
-        return new IllegalArgumentException((name.isEmpty() ? "" : name + ", ") + "line " + (number + 1) + ": " + why);
+        number++;
+        return new IllegalArgumentException((name.isEmpty() ? "" : name + ", ") + "line " + number + ": " + why);
     }
 }

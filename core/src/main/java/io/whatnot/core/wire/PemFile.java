@@ -90,7 +90,7 @@ public final class PemFile {
             }
         } catch (CertificateException e) {
             throw new IOException(
-                    file + " has no valid certificate in PEM or DER: " + e.getMessage()
+                    file + " has no valid certificate, in DER or in PEM as UTF-8: " + e.getMessage()
                             + ". Check it: openssl x509 -in " + file + " -noout -text",
                     e);
         }

@@ -51,6 +51,14 @@ class TextReadersTest {
     }
 
     @Test
+    void aRefusedLineIsCounted() throws IOException {
+        LineReader lines = new LineReader(stream("a b\0\nKöln", ISO_8859_1), 100);
+        assertThat(lines.next()).isEqualTo("a b\0");
+        assertThatIllegalArgumentException().isThrownBy(lines::next);
+        assertThat(lines.number()).isEqualTo(2);
+    }
+
+    @Test
     void endlessInputIsRefusedAtTheLimit() throws IOException {
         InputStream endless = new InputStream() {
             @Override

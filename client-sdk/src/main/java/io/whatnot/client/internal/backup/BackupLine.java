@@ -104,7 +104,7 @@ final class BackupLine {
                 } else if (token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE) {
                     parsed.with(name, token == JsonToken.VALUE_TRUE);
                 } else {
-                    throw new IllegalArgumentException(name + " must be text, a whole number, true or false");
+                    throw new IllegalArgumentException(name + " can't be null, a fraction, a list or an object");
                 }
             }
             if (json.nextToken() != null) {
