@@ -56,7 +56,7 @@ final class CertificateMaker {
         if (!cluster.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
             throw new IllegalArgumentException(
                     "\"" + cluster
-                            + "\" can't be the name of a cluster: use 1 to 63 of A-Z a-z 0-9 . _ - and start with a letter or digit");
+                            + "\" can't be the name of a cluster: a name has 1 to 63 characters of A-Z a-z 0-9 . _ - and starts with a letter or digit");
         }
         Stream<byte[]> uri = Stream.of(Der.encode(URI, ascii(TlsFiles.nodeName(cluster))));
         byte[][] names =

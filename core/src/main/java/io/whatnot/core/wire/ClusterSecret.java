@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 
 /**
  * All that the instances and clients of a cluster need for TLS: a key with a self-signed certificate that names the
@@ -31,7 +30,6 @@ public final class ClusterSecret {
     /** The number of steps of a rotation. */
     public static final int STEPS = 3;
 
-    private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Duration BACKDATED = Duration.ofDays(1);
     private static final Duration VALID = Duration.ofDays(50 * 365);
 
@@ -56,10 +54,6 @@ public final class ClusterSecret {
     }
 
     static ClusterSecret create(String cluster, Instant from, Instant until) {
-        if (!CLUSTER.matcher(cluster).matches()) {
-            throw new IllegalArgumentException("\"" + cluster + "\" can't be the name of a cluster: a name has 1 to 63"
-                    + " characters of A-Z a-z 0-9 . _ - and starts with a letter or digit");
-        }
         // The host name is for TLS libraries that can't do without one.
         CertifiedKey made = CertificateMaker.create(
                 cluster, CertificateMaker.ofNodes(cluster, List.of("whatnot")), from, until, null);
