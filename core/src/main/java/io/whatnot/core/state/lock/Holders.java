@@ -54,7 +54,7 @@ final class Holders {
         return visitGroups(
                 namespace,
                 target,
-                (group, mode) -> mode == Mode.EXCLUSIVE && firstOwner(group).equals(except)
+                (group, mode) -> (mode == Mode.EXCLUSIVE && firstOwner(group).equals(except))
                         ? passed[0]++ < passedMax
                         : visit(group, others));
     }
