@@ -51,6 +51,10 @@ public final class Grants {
 
     /** The pass after these targets are no longer held or waited for. */
     public static Grants after(Locks locks, List<Freed> freed) {
+        return after(locks, freed, !locks.holdAndWait().isEmpty());
+    }
+
+    private static Grants after(Locks locks, List<Freed> freed, boolean withOvertakers) {
         Grants grants = new Grants(locks);
         Map<Pools.Place, Freed> pools = new LinkedHashMap<>();
         Map<Queues.Queue, Freed> queues = new LinkedHashMap<>();
@@ -66,7 +70,7 @@ public final class Grants {
             elsewhere |= one.elsewhere();
         }
         pools.forEach((pool, one) -> grants.advance(after -> grants.headOf(pool, after), 0, taskOf(one)));
-        queues.forEach(grants::add);
+        queues.forEach((queue, one) -> grants.add(queue, one, withOvertakers));
         if (elsewhere) {
             grants.addAllWhoHold();
         }
@@ -82,19 +86,22 @@ public final class Grants {
         return grants;
     }
 
-    /** The pass that does a task of the backlog, for the requests that arrived later than {@code after}. */
+    /**
+     * The pass that does a task of the backlog, for the requests that arrived later than {@code after}. It leaves overtakers to the
+     * leader, because thousands of tasks would each look at the same ones.
+     */
     public static Grants of(Locks locks, Backlog.Task task, long after) {
         if (task.kind() == Backlog.Kind.GRANT) {
-            return after(locks, List.of(new Freed(task.namespace(), task.target(), false, after)));
+            return after(locks, List.of(new Freed(task.namespace(), task.target(), false, after)), false);
         }
         Grants grants = new Grants(locks);
         grants.advance(locks::nextArrival, after, task);
         return grants;
     }
 
-    private void add(Queues.Queue queue, Freed freed) {
+    private void add(Queues.Queue queue, Freed freed, boolean withOvertakers) {
         advance(after -> nextInTurn(queue, after), freed.after(), taskOf(freed));
-        if (!locks.holdAndWait().isEmpty()) {
+        if (withOvertakers) {
             advance(after -> nextOvertaker(queue, after), freed.after(), null);
         }
     }
