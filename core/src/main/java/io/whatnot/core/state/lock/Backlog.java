@@ -27,8 +27,10 @@ public final class Backlog {
 
     /** What a task does. */
     public enum Kind {
-        /** Grants the requests that the target blocked. */
+        /** Grants from the queue for the target, or for its pool. */
         GRANT,
+        /** Grants from the queue for all targets of its mode below it. */
+        GRANT_BELOW,
         /** Grants all requests that can be granted. */
         GRANT_ALL,
         /** Recalls the cached leases that conflict with the target. */

@@ -51,10 +51,6 @@ public final class Grants {
 
     /** The pass after these targets are no longer held or waited for. */
     public static Grants after(Locks locks, List<Freed> freed) {
-        return after(locks, freed, !locks.holdAndWait().isEmpty());
-    }
-
-    private static Grants after(Locks locks, List<Freed> freed, boolean withOvertakers) {
         Grants grants = new Grants(locks);
         Map<Pools.Place, Freed> pools = new LinkedHashMap<>();
         Map<Queues.Queue, Freed> queues = new LinkedHashMap<>();
@@ -69,8 +65,9 @@ public final class Grants {
             }
             elsewhere |= one.elsewhere();
         }
-        pools.forEach((pool, one) -> grants.advance(after -> grants.headOf(pool, after), 0, taskOf(one)));
-        queues.forEach((queue, one) -> grants.add(queue, one, withOvertakers));
+        pools.values()
+                .forEach(one -> grants.add(new Backlog.Task(Backlog.Kind.GRANT, one.namespace(), one.target()), 0));
+        queues.forEach(grants::add);
         if (elsewhere) {
             grants.addAllWhoHold();
         }
@@ -88,26 +85,33 @@ public final class Grants {
 
     /**
      * The pass that does a task of the backlog, for the requests that arrived later than {@code after}. It leaves overtakers to the
-     * leader, because thousands of tasks would each look at the same ones.
+     * leader.
      */
     public static Grants of(Locks locks, Backlog.Task task, long after) {
-        if (task.kind() == Backlog.Kind.GRANT) {
-            return after(locks, List.of(new Freed(task.namespace(), task.target(), false, after)), false);
-        }
         Grants grants = new Grants(locks);
-        grants.advance(locks::nextArrival, after, task);
+        grants.add(task, after);
         return grants;
     }
 
-    private void add(Queues.Queue queue, Freed freed, boolean withOvertakers) {
-        advance(after -> nextInTurn(queue, after), freed.after(), taskOf(freed));
-        if (withOvertakers) {
+    private void add(Queues.Queue queue, Freed freed) {
+        Backlog.Kind kind = queue.isBelow() ? Backlog.Kind.GRANT_BELOW : Backlog.Kind.GRANT;
+        add(new Backlog.Task(kind, queue.namespace(), queue.target()), freed.after());
+        if (!locks.holdAndWait().isEmpty()) {
             advance(after -> nextOvertaker(queue, after), freed.after(), null);
         }
     }
 
-    private static Backlog.Task taskOf(Freed freed) {
-        return new Backlog.Task(Backlog.Kind.GRANT, freed.namespace(), freed.target());
+    /** A task names a queue, and not what has freed it. So many changes that free one queue leave one task. */
+    private void add(Backlog.Task task, long from) {
+        if (task.kind() == Backlog.Kind.GRANT_ALL) {
+            advance(locks::nextArrival, from, task);
+        } else if (task.target().isClaim()) {
+            advance(after -> headOf(Pools.placeOf(task.namespace(), task.target()), after), from, task);
+        } else {
+            Queues.Queue queue =
+                    new Queues.Queue(task.namespace(), task.target(), task.kind() == Backlog.Kind.GRANT_BELOW);
+            advance(after -> nextInTurn(queue, after), from, task);
+        }
     }
 
     private void addAllWhoHold() {

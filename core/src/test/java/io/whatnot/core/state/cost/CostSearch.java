@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Judges shapes inside a {@link CountingLoader}. Returns the finding for a seed or a known shape's name, or null. */
+@SuppressWarnings("NullAway") // null stands for none
 public final class CostSearch implements Function<Object, String> {
     /** Four times the requests may take this many times the steps. */
     private static final int GROWTH_MAX = 6;

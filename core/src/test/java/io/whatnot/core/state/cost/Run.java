@@ -44,6 +44,7 @@ import java.util.stream.Stream;
  * Plays a {@link Shape} at one size. An owner whose request is granted or refused releases all that it has. So in the end,
  * nothing may wait: a request that is left was forgotten, or is in a deadlock that nobody broke.
  */
+@SuppressWarnings("NullAway") // null stands for none
 final class Run {
     private static final String NAMESPACE = "n";
     private static final String USER = "root";

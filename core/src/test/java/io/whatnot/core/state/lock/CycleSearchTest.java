@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -98,15 +99,16 @@ class CycleSearchTest {
                 var found = all.get(0);
                 steps.add(found);
                 if (found.deadlocks().isEmpty()) {
-                    grantWaiting(locks.waitingAt(found.overtakers().get(0)));
+                    grantWaiting(Objects.requireNonNull(
+                            locks.waitingAt(found.overtakers().get(0))));
                     continue;
                 }
                 found.deadlocks().forEach(cycle -> {
                     assertThat(locks.waitsOf(cycle)).hasSize(cycle.size());
                     assertThat(cycle.requests()).doesNotHaveDuplicates().startsWith(Collections.max(cycle.requests()));
                 });
-                takeOutOfLine(Claim.of(
-                        locks.waitingAt(found.deadlocks().get(0).requests().get(0))));
+                takeOutOfLine(Claim.of(Objects.requireNonNull(
+                        locks.waitingAt(found.deadlocks().get(0).requests().get(0)))));
             }
             WaitGraph graph = graph();
             assertThat(graph.firstToGrant()).as("could be granted").isNull();

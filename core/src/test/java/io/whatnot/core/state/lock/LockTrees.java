@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the lock trees against the leases and waiting requests they are made of; for tests outside this package. */
 public final class LockTrees {
@@ -73,7 +74,8 @@ public final class LockTrees {
     }
 
     /** Returns how many targets are at or below the node. */
-    private static int check(LockTree.Node<?, ?> node, AbsolutePath path, List<Item> items, boolean listsBelow) {
+    private static int check(
+            LockTree.@Nullable Node<?, ?> node, AbsolutePath path, List<Item> items, boolean listsBelow) {
         if (node == null) {
             return 0;
         }
