@@ -591,19 +591,6 @@ final class RaftRpcTest {
         assertThat(seen).isEmpty();
     }
 
-    private static AppendEntriesRequest probe() {
-        return AppendEntriesRequest.newBuilder()
-                .setGroupId("test")
-                .setServerId("n1")
-                .setPeerId("n2")
-                .setTerm(1)
-                .setPrevLogTerm(0)
-                .setPrevLogIndex(0)
-                .setCommittedIndex(0)
-                .setData(ByteString.EMPTY)
-                .build();
-    }
-
     @Test
     void aNewerStreamOfANodeTakesThePlaceOfTheOlderAndJRaftIsToldOfItsEndFirst() throws Exception {
         List<Connection> connections = new CopyOnWriteArrayList<>();

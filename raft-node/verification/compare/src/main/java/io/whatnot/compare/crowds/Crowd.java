@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -59,7 +60,8 @@ public final class Crowd {
     /** The arguments are the endpoints, the pattern and its size. */
     public static void main(String[] args) throws IOException, InterruptedException {
         Pattern pattern = Pattern.valueOf(args[1]);
-        Runnable setOff = new Crowd(args[0], "crowd-" + pattern.ordinal(), Integer.parseInt(args[2])).fill(pattern);
+        Runnable setOff =
+                new Crowd(args[0], pattern.name().toLowerCase(Locale.ROOT), Integer.parseInt(args[2])).fill(pattern);
         System.out.println("full");
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         if (in.readLine() != null) {
