@@ -105,12 +105,10 @@ final class ClusterIdClusterTest {
                 cluster.start(node);
                 client.admin().addMember(cluster.raft(node));
             }
-            client.admin().removeMember("n1");
-            cluster.stop(0);
-            cluster.awaitLeader();
             assertThat(List.of(idOf(1), idOf(2))).containsOnly("");
 
-            client.admin().raiseLevel(FeatureLevel.TWELFTH);
+            client.admin().removeMember("n1"); // the others then raise the level
+            cluster.stop(0);
         }
         awaitOneId();
     }
