@@ -194,7 +194,7 @@ public final class Machine {
                 .locks()
                 .waiting()
                 .forEach(waiting -> assertThat(
-                                recovering || machine.state().locks().mustWait(waiting.value()))
+                                recovering || machine.state().locks().rule().mustWait(waiting.value()))
                         .as("%s has something to wait for", waiting.value())
                         .isTrue());
         return last;

@@ -154,7 +154,7 @@ public final class Invariants {
         Require.that(request.equals(state.locks().waiting(request.id())), request, "is not found by its id");
         Require.that(state.locks().isWaiting(request.owner()), request, "waits, but not its owner");
         if (!state.isRecovering()) {
-            Require.that(state.locks().mustWait(request), request, "waits, but could be granted");
+            Require.that(state.locks().rule().mustWait(request), request, "waits, but could be granted");
             Require.that(
                     state.locks().trace().obstacles(request, Integer.MAX_VALUE).size() > 0,
                     request,

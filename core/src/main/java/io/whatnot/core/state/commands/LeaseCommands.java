@@ -88,7 +88,7 @@ final class LeaseCommands {
         if (acquire.copyOf() != 0) {
             return Recalls.copy(step, asked, acquire.copyOf());
         }
-        if (!state.locks.mustWait(asked)) {
+        if (!state.locks.rule().mustWait(asked)) {
             state.sessions.own(asked.id(), asked.targets().size());
             Namespaces.createIfMissing(step, acquire.namespace());
             return Leases.grant(step, asked);

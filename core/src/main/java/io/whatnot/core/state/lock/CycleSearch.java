@@ -53,7 +53,8 @@ public final class CycleSearch {
     public static List<ResolveWaits> search(Locks locks) {
         for (OrderedMap.Entry<Long, Boolean> each : locks.holdAndWait()) {
             WaitingRequest request = locks.byArrival(each.key());
-            if (request.isClaim() || locks.isPerhapsWaitedFor(request.owner())) { // every cycle has such a request
+            if (request.isClaim()
+                    || locks.rule().isPerhapsWaitedFor(request.owner())) { // every cycle has such a request
                 return new CycleSearch(locks).search();
             }
         }
@@ -132,7 +133,7 @@ public final class CycleSearch {
         BitSet skipped = new BitSet();
         for (int node = requests.size() - 1; node >= 0 && room > 0; node--) {
             WaitingRequest request = requests.get(node);
-            boolean isOwnDeadlock = request.isClaim() && locks.waitFor(request, request) != null;
+            boolean isOwnDeadlock = request.isClaim() && DeadlockSearch.waitFor(locks, request, request) != null;
             if (!isOwnDeadlock && (fromRoot[node] == node || fromRoot[node] == Digraph.NONE || skipped.get(node))) {
                 continue;
             }
@@ -246,6 +247,6 @@ public final class CycleSearch {
     /** This graph has the edges of requests that overtake too. So where {@link WaitSearch} can decide, it does. */
     private boolean isGrantableOrUndecided(WaitingRequest request) {
         SearchBudget budget = new SearchBudget(locks);
-        return !request.isClaim() && (!locks.mustWait(request, budget) || budget.isExceeded());
+        return !request.isClaim() && (!locks.rule().mustWait(request, budget) || budget.isExceeded());
     }
 }

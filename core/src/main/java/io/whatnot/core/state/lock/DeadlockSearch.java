@@ -1,5 +1,6 @@
 package io.whatnot.core.state.lock;
 
+import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Target;
 import java.util.ArrayDeque;
@@ -62,7 +63,9 @@ final class DeadlockSearch {
      * request. Each item has a request and its blocking lease, whose owner sent the next request.
      */
     static List<Locks.Wait> cycle(Locks locks, WaitingRequest asked) {
-        return (asked.isClaim() ? locks.holdsSomething(asked.owner()) : locks.isPerhapsWaitedFor(asked.owner()))
+        return (asked.isClaim()
+                        ? locks.holdsSomething(asked.owner())
+                        : locks.rule().isPerhapsWaitedFor(asked.owner()))
                 ? new DeadlockSearch(locks, asked, WaitingRequest.NOT_ARRIVED, new SearchBudget(locks)).search()
                 : List.of();
     }
@@ -126,5 +129,42 @@ final class DeadlockSearch {
                 last = to;
             }
         }
+    }
+
+    /** See {@link Locks#waitsOf}. */
+    static List<Locks.Wait> confirm(Locks locks, ClusterCommand.ResolveWaits.Cycle cycle) {
+        List<Long> listed = cycle.requests();
+        boolean isWhole = listed.size() == cycle.size();
+        List<Locks.Wait> waits = new ArrayList<>();
+        for (int i = 0; i < listed.size() - (isWhole ? 0 : 1); i++) {
+            WaitingRequest request = locks.waitingAt(listed.get(i));
+            WaitingRequest next = locks.waitingAt(listed.get((i + 1) % listed.size()));
+            Locks.Wait wait = request == null || next == null ? null : waitFor(locks, request, next);
+            if (wait == null) {
+                return List.of();
+            }
+            waits.add(wait);
+        }
+        return !isWhole
+                        || waits.stream()
+                                .anyMatch(wait ->
+                                        locks.cutsDeadlocksIn(wait.request().namespace()))
+                ? waits
+                : List.of();
+    }
+
+    /** The wait of a request for a lease of another request's owner, or null. */
+    static Locks.@Nullable Wait waitFor(Locks locks, WaitingRequest request, WaitingRequest other) {
+        for (Target target : request.targets()) {
+            LeaseId held = target.isClaim()
+                    ? locks.pools().of(request.namespace(), target).blockingClaimOf(other.owner())
+                    : request.owner().equals(other.owner())
+                            ? null
+                            : locks.holdings().oneAgainst(other.owner(), request.namespace(), target);
+            if (held != null) {
+                return new Locks.Wait(request, target, locks.byId(held));
+            }
+        }
+        return null;
     }
 }

@@ -77,7 +77,7 @@ public final class Grants {
     /** The pass after a request was queued. If others wait for its owner, requests behind these may now overtake. */
     public static Grants after(Locks locks, WaitingRequest newcomer) {
         Grants grants = new Grants(locks);
-        if (locks.isPerhapsWaitedFor(newcomer.owner())) {
+        if (locks.rule().isPerhapsWaitedFor(newcomer.owner())) {
             grants.addAllWhoHold();
         }
         return grants;
@@ -172,7 +172,7 @@ public final class Grants {
     /** Checks the request that {@link #next} has returned. */
     public boolean isGrantable(WaitingRequest request) {
         checked = request.arrival();
-        wasGrantable = !locks.mustWait(request, budget);
+        wasGrantable = !locks.rule().mustWait(request, budget);
         return wasGrantable;
     }
 

@@ -196,7 +196,9 @@ public final class LockTrace {
             int[] looks = new int[1];
             locks.queues().visit(request.namespace(), target, request.arrival(), arrival -> {
                 WaitingRequest earlier = locks.byArrival(arrival);
-                if (found.size() < max && !isFound(found, null, earlier) && locks.isBehind(request, arrival, search)) {
+                if (found.size() < max
+                        && !isFound(found, null, earlier)
+                        && locks.rule().isBehind(request, arrival, search)) {
                     addIfShown(found, null, earlier, conflicting(earlier.targets(), target));
                 }
                 return found.size() < max && ++looks[0] < looksMax;

@@ -22,25 +22,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All leases and waiting requests, and the rule for granting a request.
- *
- * <p><b>The rule.</b> A request is granted when its targets conflict with no held lock and no earlier waiting request
- * of another owner. An earlier request is ignored if it waits, directly or indirectly, for the requesting owner. So
- * fairness never queues an owner behind requests that wait for it, and every wait cycle consists of held locks.
- *
- * <p>"Waits for" is defined in order of arrival. A request waits for the owners of conflicting held locks. It also
- * waits for conflicting earlier requests, except those already found to wait for its own owner.
- *
- * <p>Checking a request costs O(depth). The wait-for search ({@link WaitSearch}) runs only if the request conflicts
- * with waiting requests and another request waits for its owner. If it gives up, {@link Overtaking} may still decide.
+ * All leases and waiting requests, with their indexes. {@link GrantRule} decides from them who must wait.
  */
 public final class Locks {
     /** The estimated sizes of a lease or request and of each target, without strings. */
     private static final long LEASE_BYTES = 500;
 
     private static final long TARGET_BYTES = 500;
-    /** How many targets of an owner are checked for waiting requests, in the hope of saving a search. */
-    private static final int LOOKS_MAX = 32;
 
     private static final OrderedMap<LeaseId, Boolean> NO_LEASES = OrderedMap.empty();
 
@@ -150,6 +138,11 @@ public final class Locks {
     /** Whether the rules of feature level 15 apply, which bound the work of an entry. */
     public boolean isBounded() {
         return isBounded;
+    }
+
+    /** Returns a view that decides which requests must wait. */
+    public GrantRule rule() {
+        return new GrantRule(this);
     }
 
     /** Returns a view for looking up the current holders, queues and blockers. */
@@ -277,7 +270,7 @@ public final class Locks {
         return waitingOwners.containsKey(owner);
     }
 
-    // ---- the rule
+    // ---- conflicts and deadlocks
 
     /** Whether a lock that another owner holds conflicts with one of the targets. O(depth). */
     public boolean isHeldAgainst(String namespace, List<Target> targets, Owner owner) {
@@ -319,34 +312,6 @@ public final class Locks {
         return targets.get(0).isClaim() ? List.of() : targets;
     }
 
-    /** Whether the request can't be granted now. */
-    public boolean mustWait(WaitingRequest request) {
-        return mustWait(request, new SearchBudget(this));
-    }
-
-    boolean mustWait(WaitingRequest request, SearchBudget budget) {
-        if (request.isClaim()) {
-            return pools.mustWait(request.namespace(), request.targets().get(0), request.arrival());
-        }
-        if (isHeldAgainst(request.namespace(), request.targets(), request.owner())) {
-            return true;
-        }
-        if (waiting.isEmpty()) {
-            return false;
-        }
-        WaitSearch search = new WaitSearch(this, request, budget);
-        for (Target target : request.targets()) {
-            if (!queues.visit(
-                    request.namespace(), target, request.arrival(), arrival -> !isBehind(request, arrival, search))) {
-                return !(isBounded
-                        && budget.isExceeded()
-                        && isPerhapsWaitedFor(request)
-                        && Overtaking.isProven(this, request));
-            }
-        }
-        return false;
-    }
-
     /**
      * The deadlock that a request causes, or would cause if it waited; empty if there is none. Each item has a request
      * and its blocking lease, whose owner sent the next request in the cycle.
@@ -367,37 +332,7 @@ public final class Locks {
 
     /** The waits of a cycle that {@link CycleSearch} has found in an earlier state; empty if one of them has ended. */
     public List<Wait> waitsOf(ClusterCommand.ResolveWaits.Cycle cycle) {
-        List<Long> listed = cycle.requests();
-        boolean isWhole = listed.size() == cycle.size();
-        List<Wait> waits = new ArrayList<>();
-        for (int i = 0; i < listed.size() - (isWhole ? 0 : 1); i++) {
-            WaitingRequest request = waiting.get(listed.get(i));
-            WaitingRequest next = waiting.get(listed.get((i + 1) % listed.size()));
-            Wait wait = request == null || next == null ? null : waitFor(request, next);
-            if (wait == null) {
-                return List.of();
-            }
-            waits.add(wait);
-        }
-        return !isWhole || waits.stream().anyMatch(wait -> cutsDeadlocksIn(wait.request.namespace()))
-                ? waits
-                : List.of();
-    }
-
-    /** The wait of a request for a lease of another request's owner, or null. */
-    @Nullable
-    Wait waitFor(WaitingRequest request, WaitingRequest other) {
-        for (Target target : request.targets()) {
-            LeaseId held = target.isClaim()
-                    ? pools.of(request.namespace(), target).blockingClaimOf(other.owner())
-                    : request.owner().equals(other.owner())
-                            ? null
-                            : holdings.oneAgainst(other.owner(), request.namespace(), target);
-            if (held != null) {
-                return new Wait(request, target, byId(held));
-            }
-        }
-        return null;
+        return DeadlockSearch.confirm(this, cycle);
     }
 
     /** Whether the wait-for graph has an owner that holds and waits. Without one, it has no cycle. */
@@ -422,23 +357,6 @@ public final class Locks {
     /** Switches deadlock breaking on or off. The caller must break existing deadlocks. */
     public void cutDeadlocksIn(String namespace, boolean on) {
         deadlocksStay = on ? deadlocksStay.remove(edit, namespace) : deadlocksStay.put(edit, namespace, true);
-    }
-
-    /** Whether an earlier conflicting request blocks this request. It does not if it waits for this request's owner. */
-    boolean isBehind(WaitingRequest request, long arrival, WaitSearch search) {
-        WaitingRequest earlier = byArrival(arrival);
-        return !earlier.owner().equals(request.owner()) && !search.waits(earlier);
-    }
-
-    /** Other requests can wait for an owner only if one of them wants its leases, or it has another waiting request. */
-    boolean isPerhapsWaitedFor(WaitingRequest request) {
-        Long arrival = waitingOwners.get(request.owner());
-        return (arrival != null && arrival != request.arrival()) || isPerhapsWaitedFor(request.owner());
-    }
-
-    /** False only if no request of another owner waits for a lease of this one. Every wait for it would end with such a request. */
-    boolean isPerhapsWaitedFor(Owner owner) {
-        return isWaitedFor(owner, LOOKS_MAX);
     }
 
     /**
@@ -612,40 +530,6 @@ public final class Locks {
         heldUpInLine = isInLineOnly
                 ? heldUpInLine.put(edit, request.arrival(), true)
                 : heldUpInLine.remove(edit, request.arrival());
-    }
-
-    /** Whether another request may wait for a lease of this request's owner, or is queued behind this request. */
-    public boolean isWaitedFor(WaitingRequest request) {
-        return !holdAndWait.isEmpty() // the answer matters only for requests that can overtake
-                && (isWaitedFor(request.owner())
-                        || request.locks().stream()
-                                .anyMatch(target -> queues.nextAgainst(request.namespace(), target, request.arrival())
-                                        != Queues.NONE));
-    }
-
-    /** Whether a request may be waiting for one of the owner's leases. Below level 15, {@code heldUpInLine} is at stake. */
-    boolean isWaitedFor(Owner owner) {
-        return isWaitedFor(owner, isBounded ? LOOKS_MAX : heldUpInLine.size());
-    }
-
-    /** Checks at most so many targets, and then assumes true. */
-    private boolean isWaitedFor(Owner owner, int looksMax) {
-        int[] looks = new int[1];
-        return owner.hasLabel()
-                && !holdings.visit(
-                        owner, (id, namespace, held) -> ++looks[0] <= looksMax && !isWaitedFor(owner, namespace, held));
-    }
-
-    private boolean isWaitedFor(Owner owner, String namespace, Target held) {
-        if (held.isClaim()) {
-            Pools.Pool pool = pools.of(namespace, held);
-            return pool.isOfOne() && !pool.queue().isEmpty();
-        }
-        return !queues.visit(
-                namespace,
-                held,
-                Queues.NONE,
-                arrival -> byArrival(arrival).owner().equals(owner));
     }
 
     // ---- for the searches of this package

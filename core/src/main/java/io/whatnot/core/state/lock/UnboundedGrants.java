@@ -76,7 +76,7 @@ public final class UnboundedGrants {
     /** The pass after a request was queued. */
     public UnboundedGrants(Locks locks, WaitingRequest newcomer) {
         this.locks = locks;
-        if (locks.isWaitedFor(newcomer.owner())) {
+        if (locks.rule().isWaitedFor(newcomer.owner())) {
             addThoseHeldUpInLine();
         }
     }
@@ -116,7 +116,7 @@ public final class UnboundedGrants {
 
     private boolean mustWait(WaitingRequest request) {
         if (request.isClaim()) {
-            return locks.mustWait(request);
+            return locks.rule().mustWait(request);
         }
         if (!occupied.isEmpty()
                 && !locks.holdsSomething(request.owner())
@@ -124,7 +124,7 @@ public final class UnboundedGrants {
                         .anyMatch(t -> occupied.contains(new Spot(request.namespace(), t.path())))) {
             return true;
         }
-        if (!locks.mustWait(request)) {
+        if (!locks.rule().mustWait(request)) {
             return false;
         }
         for (Target target : request.targets()) {

@@ -78,7 +78,7 @@ final class WaitSearch {
     /** Whether the request waits for the goal, directly or indirectly. */
     boolean waits(WaitingRequest request) {
         if (isWorthwhile == null) {
-            isWorthwhile = locks.isPerhapsWaitedFor(asked);
+            isWorthwhile = locks.rule().isPerhapsWaitedFor(asked);
         }
         if (isWorthwhile && nodes.isEmpty()) {
             nodes = new TreeMap<>();

@@ -260,7 +260,7 @@ public final class Leases {
     public static List<Freed> withdraw(Step step, WaitingRequest waiting, WaitOutcome outcome) {
         State state = step.state;
         QueueEvents.waitEnded(step, waiting, outcome);
-        boolean elsewhere = state.locks.isWaitedFor(waiting);
+        boolean elsewhere = state.locks.rule().isWaitedFor(waiting);
         state.locks.withdraw(waiting);
         state.removeDeadline(deadlineOf(waiting));
         state.noteActivity(waiting.namespace(), waiting.targets());
@@ -285,7 +285,7 @@ public final class Leases {
         }
         if (!step.state.locks.backlog().isEmpty()
                 && !step.state.isRecovering()
-                && !step.state.locks.mustWait(waiting)) {
+                && !step.state.locks.rule().mustWait(waiting)) {
             grantWaiting(step, waiting); // its turn came in time
             return;
         }

@@ -144,7 +144,7 @@ abstract class CrowdedLocks {
 
     void takeOutOfLine(Claim claim) {
         WaitingRequest request = waitingRequest(claim);
-        boolean elsewhere = locks.isWaitedFor(request);
+        boolean elsewhere = locks.rule().isWaitedFor(request);
         locks.withdraw(request);
         waiting.remove(claim);
         free(claim, elsewhere, request.arrival());

@@ -48,7 +48,7 @@ class CycleSearchTest {
         void ask(WaitingRequest asked) {
             Claim claim = Claim.of(asked);
             steps.add("asks: " + claim);
-            if (!locks.mustWait(asked)) {
+            if (!locks.rule().mustWait(asked)) {
                 granting(claim);
                 grant(claim);
             } else if (!locks.isWaiting(asked.owner())) {

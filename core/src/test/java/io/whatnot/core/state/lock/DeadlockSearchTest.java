@@ -66,7 +66,7 @@ class DeadlockSearchTest {
         @Override
         void ask(WaitingRequest asked) {
             Claim claim = Claim.of(asked);
-            if (!locks.mustWait(asked)) {
+            if (!locks.rule().mustWait(asked)) {
                 steps.add("granted: " + claim);
                 grant(claim);
                 settled();

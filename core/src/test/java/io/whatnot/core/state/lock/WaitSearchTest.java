@@ -39,7 +39,7 @@ class WaitSearchTest {
         @Override
         void ask(WaitingRequest asked) {
             Claim claim = Claim.of(asked);
-            boolean mustWait = locks.mustWait(asked);
+            boolean mustWait = locks.rule().mustWait(asked);
             steps.add((mustWait ? "waits: " : "granted: ") + claim);
             assertThat(mustWait).as("must wait: %s", claim).isEqualTo(graph().mustWait(claim));
             if (!mustWait) {
