@@ -30,7 +30,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.JsonSchema;
 
-/** Reads settings from a YAML file; each value remembers its line. SnakeYAML's {@code Load} would lose the lines, and read the name 007 as a number. */
+/** Reads settings from a YAML file; each value remembers its line. SnakeYAML's {@code Load} would lose the lines, and read the name 1.10 as the number 1.1. */
 final class YamlSettings {
     /** The fields of an entry in the list of nodes. */
     private static final List<String> FIELDS = List.of("id", "client", "raft");
