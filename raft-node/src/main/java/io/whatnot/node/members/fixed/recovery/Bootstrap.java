@@ -162,7 +162,7 @@ public final class Bootstrap implements RpcProcessor<FoundingRequest> {
             return;
         }
         if (answer.getNonce() == metadata.metadata().nonce() && founders.mayBeSelf(other)) {
-            founders.unanswered(other); // a name for several addresses says nothing about the others
+            founders.answeredItself(other); // a name for several addresses says nothing about the others
             return;
         }
         epochOfOthers = Math.max(epochOfOthers, answer.getEpoch());

@@ -26,6 +26,9 @@ public interface Founders {
     /** A node has not answered one request. */
     default void unanswered(String other) {}
 
+    /** This node has answered its own request, because the address leads to it. */
+    default void answeredItself(String other) {}
+
     /** Whether this is only an address to ask, which may be another name of this node. */
     default boolean mayBeSelf(String other) {
         return false;

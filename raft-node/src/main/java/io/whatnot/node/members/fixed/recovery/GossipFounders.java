@@ -6,28 +6,24 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses founders from the nodes that gossip discovers, as soon as there are enough. Only the first seed chooses, so a
  * network partition can't create two clusters. The other nodes wait for its choice, and join if they were not chosen.
  *
- * <p>The first seed may have lost its folder while its cluster runs. So it first asks all other seeds, whether gossip has
- * found them or not. Seeds need not run, so it gives up on one that stays silent.
+ * <p>The first seed may have lost its folder while its cluster runs. So it first needs an answer from all other seeds,
+ * whether gossip has found them or not. It passes over only a name that keeps leading to itself.
  */
 public final class GossipFounders implements Founders {
-    private static final Logger LOG = LoggerFactory.getLogger(GossipFounders.class);
-
-    /** About five seconds of requests. They are counted, because a starting JVM may need that long for the first. */
-    static final int UNANSWERED_MAX = 50;
+    /** About five seconds of requests. */
+    static final int OWN_ANSWERS_MAX = 50;
 
     private final String self;
     private final String first;
     private final int voters;
     private final Supplier<List<String>> found;
-    /** The seeds that this node must ask, with the number of requests that each has not answered. */
-    private final Map<String, Integer> unansweredBySeed = new ConcurrentHashMap<>();
+    /** The seeds that this node must ask, with the number of requests in a row that it has answered itself. */
+    private final Map<String, Integer> ownAnswers = new ConcurrentHashMap<>();
 
     /**
      * @param seeds the Raft endpoints of the seeds; if empty, this node is the first seed
@@ -40,21 +36,25 @@ public final class GossipFounders implements Founders {
         this.voters = voters;
         this.found = found;
         if (first.equals(self)) {
-            seeds.stream().filter(seed -> !seed.equals(self)).forEach(seed -> unansweredBySeed.put(seed, 0));
+            seeds.stream().filter(seed -> !seed.equals(self)).forEach(seed -> ownAnswers.put(seed, 0));
         }
     }
 
     @Override
     public List<String> others() {
-        return Stream.concat(
-                        found.get().stream(), unansweredBySeed.keySet().stream().filter(seed -> !isSilent(seed)))
+        return Stream.concat(found.get().stream(), ownAnswers.keySet().stream().filter(seed -> !isSelf(seed)))
                 .distinct()
                 .toList();
     }
 
     @Override
     public void unanswered(String other) {
-        unansweredBySeed.computeIfPresent(other, (seed, times) -> Math.min(times + 1, UNANSWERED_MAX));
+        ownAnswers.replace(other, 0);
+    }
+
+    @Override
+    public void answeredItself(String other) {
+        ownAnswers.computeIfPresent(other, (seed, times) -> Math.min(times + 1, OWN_ANSWERS_MAX));
     }
 
     @Override
@@ -68,20 +68,11 @@ public final class GossipFounders implements Founders {
         if (!first.equals(self) || nodes.size() + 1 < voters) {
             return List.of();
         }
-        List<String> silent = unansweredBySeed.keySet().stream()
-                .filter(seed -> !others.contains(seed))
-                .toList();
-        if (!silent.isEmpty()) {
-            LOG.warn(
-                    "Creating a new cluster, although no other node answers at the seeds {}. If one of them runs and has"
-                            + " a cluster, there are now two: stop this node, and repair the network.",
-                    silent);
-        }
         return Stream.concat(Stream.of(self), nodes.stream().limit(voters - 1)).toList();
     }
 
-    private boolean isSilent(String seed) {
-        return unansweredBySeed.getOrDefault(seed, 0) >= UNANSWERED_MAX;
+    private boolean isSelf(String seed) {
+        return ownAnswers.getOrDefault(seed, 0) >= OWN_ANSWERS_MAX;
     }
 
     /** A seed is no founder until it is found, because its node may have another name for itself. */
@@ -92,6 +83,14 @@ public final class GossipFounders implements Founders {
 
     @Override
     public String waitingFor(List<String> others, Set<String> answered) {
+        List<String> silent = others.stream()
+                .filter(other -> ownAnswers.containsKey(other) && !answered.contains(other))
+                .toList();
+        if (!silent.isEmpty()) {
+            return "this is the first seed, and it has no cluster. It creates one only when all other seeds have said that they"
+                    + " have none, but these do not answer: " + silent
+                    + ". Start them, or take them off this node's seeds";
+        }
         List<String> nodes = nodesAmong(others);
         String rule = "a new cluster starts when there are " + voters + " nodes, including the first seed, " + first
                 + " (its endpoint for nodes). Found so far: " + nodes;

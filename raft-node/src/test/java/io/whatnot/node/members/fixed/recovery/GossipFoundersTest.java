@@ -34,12 +34,17 @@ final class GossipFoundersTest {
     }
 
     @Test
-    void theFirstSeedAsksASilentSeedForAWhileAndNeverMakesItAFounder() {
+    void theFirstSeedPassesOverANameOfItselfButNeverOverASilentSeed() {
         Founders founders = new GossipFounders("a:1", SEEDS, 2, List::of);
-        for (int i = 0; i < GossipFounders.UNANSWERED_MAX; i++) {
+        for (int i = 0; i < 1_000; i++) {
             assertThat(founders.others()).containsExactly("b:1");
             assertThat(founders.chosenFrom(founders.others())).isEmpty();
             founders.unanswered("b:1");
+        }
+        assertThat(founders.waitingFor(founders.others(), Set.of())).contains("do not answer: [b:1]");
+        for (int i = 0; i < GossipFounders.OWN_ANSWERS_MAX; i++) {
+            assertThat(founders.others()).containsExactly("b:1");
+            founders.answeredItself("b:1");
         }
         assertThat(founders.others()).isEmpty();
     }
