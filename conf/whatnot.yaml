@@ -65,7 +65,8 @@ listen:
   etcd: ""
 
 # Allows the node to accept connections from other machines without TLS and access control: true or false. Everybody who can reach the
-# node then has full access. Set it to true only if your network is closed to strangers.
+# node then has full access. Set it to true only if your network is closed to strangers. The simplest safe way is the variable
+# WHATNOT_SECRET with the output of "whatnot secret CLUSTER", in all nodes and clients. It has no key in this file, and no flag.
 # Default: false      Variable: WHATNOT_INSECURE      Flag: --insecure=
 insecure: false
 
@@ -163,8 +164,8 @@ raft:
   #   rocksdb  On disk, in the folder raft-log below data. The data survives a stop of all nodes, but every change waits for the disks.
   # Nodes may have different settings. To change from memory to rocksdb, change the setting and restart one node after the other. For the
   # other direction, see docs/servers/operations.md.
-  # Default: memory      Variable: WHATNOT_RAFT_LOG      Flag: --raft.log=
-  log: memory
+  # Default: empty, rocksdb with listen.etcd and otherwise memory      Variable: WHATNOT_RAFT_LOG      Flag: --raft.log=
+  log: ""
 
   # The node writes a snapshot after this number of entries, and deletes the log before the previous snapshot. A node that was down for
   # longer needs a whole snapshot to catch up. From 100 to 2147483647.

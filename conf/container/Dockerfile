@@ -17,13 +17,12 @@ RUN mkdir -p /var/lib/whatnot && chown 10001:10001 /var/lib/whatnot
 VOLUME /var/lib/whatnot
 USER 10001:10001
 
-# In a container network, a node must listen on all addresses. There is no authentication: everybody who can reach its ports has full
-# access. The heap is 70 % of the container's memory, unless WHATNOT_NODE_OPTS has -Xmx.
+# In a container network, a node must listen on all addresses. So it refuses to start without WHATNOT_SECRET, or TLS and
+# access control, or WHATNOT_INSECURE=true. The heap is 70 % of the container's memory, unless WHATNOT_NODE_OPTS has -Xmx.
 ENV WHATNOT_DATA=/var/lib/whatnot \
     WHATNOT_LISTEN_CLIENT=0.0.0.0:7400 \
     WHATNOT_LISTEN_RAFT=0.0.0.0:7401 \
     WHATNOT_LISTEN_HTTP=0.0.0.0:7402 \
-    WHATNOT_INSECURE=true \
     WHATNOT_HEAP_PERCENT=70
 EXPOSE 7400 7401 7402
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["whatnot-health"]

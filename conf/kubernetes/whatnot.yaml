@@ -1,7 +1,10 @@
-# Three nodes in Kubernetes: kubectl apply -f conf/kubernetes/whatnot.yaml
+# Three nodes in Kubernetes, with one secret for nodes and clients:
+#
+#   whatnot secret whatnot | kubectl create secret generic whatnot --from-file=secret=/dev/stdin
+#   kubectl apply -f conf/kubernetes/whatnot.yaml
 #
 # Clients in the same namespace connect to whatnot-0.whatnot:7400,whatnot-1.whatnot:7400,whatnot-2.whatnot:7400.
-# secure/whatnot.yaml has the same nodes with TLS and access control.
+# secure/whatnot.yaml has the same nodes with certificates and access control.
 
 # Gives each node a DNS name. The nodes must find each other before they are ready.
 apiVersion: v1
@@ -29,7 +32,7 @@ spec:
   selector:
     matchLabels: {app: whatnot}
 ---
-# This configuration has no TLS and no access control. So only pods of this Kubernetes namespace can connect; they have full access.
+# Only pods of this Kubernetes namespace can connect. They also need the secret.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -77,6 +80,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: WHATNOT_NODE
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: WHATNOT_SECRET
+              valueFrom: {secretKeyRef: {name: whatnot, key: secret}}
             - name: WHATNOT_NODES
               value: "\
                 whatnot-0=whatnot-0.whatnot.$(NAMESPACE).svc:7400/whatnot-0.whatnot.$(NAMESPACE).svc:7401,\
@@ -87,12 +92,12 @@ spec:
             - {name: raft, containerPort: 7401}
             - {name: http, containerPort: 7402}
           livenessProbe:
-            httpGet: {path: /livez, port: http}
+            httpGet: {path: /livez, port: http, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz, port: http, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
           resources:

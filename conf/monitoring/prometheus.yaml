@@ -6,5 +6,12 @@ rule_files: [alerts.yaml]
 
 scrape_configs:
   - job_name: whatnot # the alerts expect this name
+    # For nodes with a secret. The file has its key and certificate, which names the host "whatnot".
+    scheme: https
+    tls_config:
+      ca_file: /run/secrets/whatnot
+      cert_file: /run/secrets/whatnot
+      key_file: /run/secrets/whatnot
+      server_name: whatnot
     static_configs:
       - targets: ["n1:7402", "n2:7402", "n3:7402"]

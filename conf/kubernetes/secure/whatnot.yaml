@@ -88,7 +88,6 @@ spec:
                 whatnot-0=whatnot-0.whatnot.$(NAMESPACE).svc:7400/whatnot-0.whatnot.$(NAMESPACE).svc:7401,\
                 whatnot-1=whatnot-1.whatnot.$(NAMESPACE).svc:7400/whatnot-1.whatnot.$(NAMESPACE).svc:7401,\
                 whatnot-2=whatnot-2.whatnot.$(NAMESPACE).svc:7400/whatnot-2.whatnot.$(NAMESPACE).svc:7401"
-            - {name: WHATNOT_INSECURE, value: "false"}
             - {name: WHATNOT_TLS_CERTIFICATE, value: /etc/whatnot/node/tls.crt}
             - {name: WHATNOT_TLS_KEY, value: /etc/whatnot/node/tls.key}
             - {name: WHATNOT_TLS_AUTHORITIES, value: /etc/whatnot/node/ca.crt}

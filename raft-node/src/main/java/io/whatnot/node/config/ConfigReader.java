@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigReader {
     private static final Set<Setting> EMPTY_IS_WRONG = EnumSet.of(Setting.CLUSTER, Setting.NODE, Setting.DATA);
 
-    /** The key of the secret. Only a node in an application has it: a flag would show it to every user of the machine. */
+    /** The key of the secret. A server has only the variable: a flag would show it to every user of the machine. */
     private static final String SECRET = "tls.secret";
 
     private final Problems problems = new Problems();
@@ -83,6 +83,9 @@ public final class ConfigReader {
         }
         reader.readEnvironment(environment);
         reader.readFlags(arguments);
+        if (!reader.values.text(Setting.TLS_CERTIFICATE).isEmpty()) {
+            reader.secretText = null; // the variable is for the command line then
+        }
         return reader.checked();
     }
 
@@ -155,6 +158,7 @@ public final class ConfigReader {
     }
 
     private void readEnvironment(Map<String, String> environment) {
+        secretText = environment.get(ClusterSecret.VARIABLE);
         for (Setting setting : Setting.values()) {
             String value = environment.get(setting.variable());
             if (value != null) {
@@ -307,7 +311,7 @@ public final class ConfigReader {
                     + ": join is true, but --fresh creates a new cluster: a node can't do both;"
                     + " remove one of them");
         }
-        if (!values.text(Setting.LOG).matches("memory|rocksdb")) {
+        if (!values.text(Setting.LOG).matches("memory|rocksdb|")) {
             problems.add(values.origin(Setting.LOG) + ": raft.log is \"" + values.text(Setting.LOG)
                     + "\"; write memory or rocksdb");
         }
@@ -345,7 +349,9 @@ public final class ConfigReader {
                 snapshotEntries.orElseThrow(),
                 snapshotBytes.orElseThrow(),
                 logBytesMax.orElseThrow(),
-                values.text(Setting.LOG).equals("rocksdb"),
+                values.text(Setting.LOG).isEmpty()
+                        ? etcd != null
+                        : values.text(Setting.LOG).equals("rocksdb"),
                 digestEntries.orElseThrow(),
                 autopilotDead.orElseThrow() == 0 && gossip != null ? DEAD_MILLIS : autopilotDead.orElseThrow(),
                 gossip,
@@ -467,9 +473,11 @@ public final class ConfigReader {
                     return;
                 }
                 problems.add(raw.origin() + ": other machines can connect to " + endpoint
-                        + ", but the node does not have both TLS and access control. Set tls.certificate and"
-                        + " access.administrators (docs/servers/security.md), or use 127.0.0.1 or [::1], or set insecure to true if"
-                        + " your network is closed to strangers");
+                        + ", but the node has neither a secret nor both TLS and access control. Put the output of \"whatnot secret "
+                        + values.text(Setting.CLUSTER)
+                        + "\" into the variable WHATNOT_SECRET of all nodes and clients, or set"
+                        + " tls.certificate and access.administrators (docs/servers/security.md), or use 127.0.0.1 or [::1], or set"
+                        + " insecure to true if your network is closed to strangers");
             }
         }
     }

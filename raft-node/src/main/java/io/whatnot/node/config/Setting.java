@@ -100,9 +100,9 @@ enum Setting {
             Unit.MILLIS),
     LOG(
             "raft.log",
-            "memory",
+            "",
             "Where the log and snapshots are: memory, or rocksdb for the disk. On disk, the data"
-                    + " survives a stop of all nodes."),
+                    + " survives a stop of all nodes. Default: rocksdb with listen.etcd, and otherwise memory."),
     SNAPSHOT_ENTRIES(
             "raft.snapshotEntries",
             "100000",

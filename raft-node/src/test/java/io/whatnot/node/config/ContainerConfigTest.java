@@ -1,7 +1,9 @@
 package io.whatnot.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whatnot.core.wire.ClusterSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ final class ContainerConfigTest {
     private static final Path CONF = Path.of("..", "conf");
     private static final String PLAIN = "whatnot.yaml";
     private static final String SECURE = "secure/whatnot.yaml";
+    private static final String SECRET = ClusterSecret.create("whatnot").text();
     private static final List<String> PODS = List.of("whatnot-0", "whatnot-1", "whatnot-2");
 
     @Test
@@ -35,15 +38,29 @@ final class ContainerConfigTest {
                 }
             });
 
-            assertIsOneOfThree(node, variables);
+            assertThat(variables.put("WHATNOT_SECRET", SECRET)).startsWith("${WHATNOT_SECRET:?");
+            assertThat(assertIsOneOfThree(node, variables).secret()).isNotNull();
         }
     }
 
     @Test
     void kubernetesStartsThreeNodesOfOneCluster() throws Exception {
         for (String pod : PODS) {
-            assertIsOneOfThree(pod, variables(ofKind("StatefulSet", PLAIN), pod, "shop"));
+            assertThat(assertIsOneOfThree(pod, variables(ofKind("StatefulSet", PLAIN), pod, "shop"))
+                            .secret())
+                    .isNotNull();
         }
+        assertThat(at(container(ofKind("StatefulSet", PLAIN)), "readinessProbe", "httpGet", "scheme"))
+                .isEqualTo("HTTPS");
+    }
+
+    @Test
+    void theImageAloneIsNotOpenToItsNeighbours() {
+        Map<String, String> least = Map.of("WHATNOT_NODE", "n1", "WHATNOT_NODES", "n1=n1:7400/n1:7401");
+
+        assertThatThrownBy(() -> assertIsOneOfThree("n1", least))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("other machines can connect", "whatnot secret whatnot");
     }
 
     @Test
@@ -105,7 +122,9 @@ final class ContainerConfigTest {
         for (Object variable : list(container(set), "env")) {
             String value = ((Map<?, ?>) variable).containsKey("value")
                     ? ((String) at(variable, "value")).replace("$(NAMESPACE)", namespace)
-                    : (String) at(fields, (String) at(variable, "valueFrom", "fieldRef", "fieldPath"));
+                    : ((Map<?, ?>) at(variable, "valueFrom")).containsKey("secretKeyRef")
+                            ? SECRET
+                            : (String) at(fields, (String) at(variable, "valueFrom", "fieldRef", "fieldPath"));
             variables.put((String) at(variable, "name"), value);
         }
         return variables;

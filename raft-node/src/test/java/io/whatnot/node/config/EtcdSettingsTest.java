@@ -20,6 +20,14 @@ class EtcdSettingsTest {
     }
 
     @Test
+    void thePortKeepsTheLogOnDiskUnlessMemoryIsAskedFor() throws ConfigException {
+        assertThat(read("--insecure=false").logOnDisk()).isFalse();
+        assertThat(read("--listen.etcd=127.0.0.1:2379").logOnDisk()).isTrue();
+        assertThat(read("--listen.etcd=127.0.0.1:2379 --raft.log=memory").logOnDisk())
+                .isFalse();
+    }
+
+    @Test
     void thePortIsOffUnlessItHasAnAddress() throws ConfigException {
         assertThat(read("--etcd.namespace=keys").etcd()).isNull();
         assertThat(read("--listen.etcd=127.0.0.1:2379").etcd())
@@ -43,7 +51,7 @@ class EtcdSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        --listen.etcd=0.0.0.0:2379           | does not have both TLS and access control
+        --listen.etcd=0.0.0.0:2379           | neither a secret nor both TLS and access control
         --listen.etcd=localhost:7400         | give it its own port
         --listen.etcd=http://127.0.0.1:2379  | leave out "http://"
         --etcd.endpoint=0.0.0.0:2379         | write the host that clients connect to

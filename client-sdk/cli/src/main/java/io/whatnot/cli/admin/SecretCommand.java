@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         name = "secret",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints a new secret for TLS between elastic instances and their clients. Put it into the variable"
+            "Prints a new secret for TLS between nodes or elastic instances, and their clients. Put it into the variable"
                     + " WHATNOT_SECRET of all of them. Needs no cluster.",
             "Everybody who has the secret is an administrator of the cluster."
         })
@@ -28,7 +28,9 @@ public final class SecretCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "CLUSTER", description = "The cluster's name, as the instances have it.")
+    @Parameters(
+            paramLabel = "CLUSTER",
+            description = "The cluster's name, as the nodes have it; servers have \"whatnot\" by default.")
     private String cluster = "";
 
     @Option(

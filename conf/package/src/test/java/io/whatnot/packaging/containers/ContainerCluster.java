@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Network.Ipam;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Tls;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
@@ -36,6 +38,7 @@ import org.testcontainers.utility.DockerImageName;
  * containers by their addresses, which they keep when they come back to the network.
  */
 final class ContainerCluster implements AutoCloseable {
+    private static final String SECRET = ClusterSecret.create("test").text();
     private static final int CLIENT_PORT = 7400;
     private static final int RAFT_PORT = 7401;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -108,6 +111,8 @@ final class ContainerCluster implements AutoCloseable {
                 .withEnv(Map.of(
                         "WHATNOT_CLUSTER",
                         "test",
+                        "WHATNOT_SECRET",
+                        SECRET,
                         "WHATNOT_NODE",
                         id(node),
                         "WHATNOT_NODES",
@@ -133,11 +138,16 @@ final class ContainerCluster implements AutoCloseable {
         return NamespaceManager.builder()
                 .name(name)
                 .cluster("test")
+                .tls(Tls.secret(SECRET))
                 .connect(IntStream.range(0, size()).mapToObj(this::endpoint).collect(Collectors.joining(",")));
     }
 
     NamespaceManager connect(String name, int node) {
-        return NamespaceManager.builder().name(name).cluster("test").connect(endpoint(node));
+        return NamespaceManager.builder()
+                .name(name)
+                .cluster("test")
+                .tls(Tls.secret(SECRET))
+                .connect(endpoint(node));
     }
 
     // ---- what befalls them

@@ -100,10 +100,6 @@ public final class EtcdPort implements AutoCloseable {
                 settings.listen(),
                 settings.url(),
                 settings.namespace());
-        if (!config.logOnDisk()) {
-            LOG.warn("raft.log is memory, so keys can be lost when most nodes stop, and etcd's clients do not expect"
-                    + " that. Set raft.log to rocksdb unless the keys can be thrown away; see docs/servers/etcd.md");
-        }
         watchRevisions();
     }
 

@@ -100,9 +100,7 @@ final class FaultyCluster implements AutoCloseable {
                 "--raft.snapshotEntries=1500",
                 "--raft.digestEntries=1000"));
         arguments.addAll(Certificates.ofNode());
-        if (kept == LogKept.ROCKSDB) {
-            arguments.add("--raft.log=rocksdb");
-        }
+        arguments.add(kept == LogKept.ROCKSDB ? "--raft.log=rocksdb" : "--raft.log=memory");
         if (servesEtcd) {
             arguments.add("--listen.etcd=" + network.etcdListener(node));
         }
