@@ -21,7 +21,7 @@ metadata:
 rules:
   # To find the other instances, and to learn that one has ended.
   - {apiGroups: [""], resources: [pods], verbs: [get, list]}
-  # The cluster's record is the Lease "whatnot-" and the cluster's name. The first instance creates it; don't delete it.
+  # The cluster's record is the Lease "whatnot-" and the cluster's name. The first instance creates it.
   # Kubernetes can't limit "create" to a name.
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [whatnot-shop], verbs: [get, update]}

@@ -4,7 +4,7 @@
 # The script that includes this file sets the empty folder $work, and calls stop_databases at its end.
 : "${work:?}"
 
-as_owner=() mysql_pid=''
+as_owner=() mysql_pids=() postgres_folders=()
 if [ "$(id -u)" = 0 ]; then # the servers refuse to run as root
   chmod 711 "$work"
   as_owner=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups)
@@ -21,30 +21,33 @@ database_folder() {
 }
 
 postgres_tool() {
-  (cd "$work/postgresql" && "${as_owner[@]}" "$@" -D data)
+  (cd "$postgres_folder" && "${as_owner[@]}" "$@" -D data)
 }
 
-# Sets $port and $url.
+# start_postgresql [FOLDER]: sets $port and $url.
+# shellcheck disable=SC2120 # most callers need one server
 start_postgresql() {
   PATH=$({ compgen -G '/usr/lib/postgresql/*/bin' || true; } | sort -V | tail -1):$PATH
   PATH=${PATH#:}
   command -v initdb >/dev/null || die "initdb is not on the PATH. Install the package postgresql of Debian or conda-forge."
-  database_folder postgresql
+  database_folder "${1:-postgresql}"
+  postgres_folder=$work/${1:-postgresql}
+  postgres_folders+=("$postgres_folder")
   postgres_tool initdb --username=shop --auth=trust --no-sync --no-locale >/dev/null
   local standby='-c synchronous_standby_names=absent -c synchronous_commit=local' # a test can choose to wait for it
   postgres_tool pg_ctl start -l log -o "-h 127.0.0.1 -p $port -k '' -N 200 -F $standby" >/dev/null ||
-    die "PostgreSQL has not started: $(tail -5 "$work/postgresql/log")"
+    die "PostgreSQL has not started: $(tail -5 "$postgres_folder/log")"
   createdb -h 127.0.0.1 -p $port -U shop shop
   # shellcheck disable=SC2034 # for the caller
   url=jdbc:postgresql://127.0.0.1:$port/shop
 }
 
-# start_mysql mariadb|mysql: sets $port and $url.
+# start_mysql mariadb|mysql [FOLDER]: sets $port and $url.
 start_mysql() {
-  local server=$1d folder=$work/$1 options
+  local server=$1d folder=$work/${2:-$1} options
   PATH=$PATH:/usr/sbin
   command -v "$server" >/dev/null || die "$server is not on the PATH. Install the package $1-server of Debian or conda-forge."
-  database_folder "$1"
+  database_folder "${2:-$1}"
   options=(--no-defaults "--datadir=$folder/data" --loose-innodb-log-file-size=8M --innodb-flush-log-at-trx-commit=0)
   case $1 in
     mariadb) "${as_owner[@]}" mariadb-install-db "${options[@]}" --skip-test-db ;;
@@ -53,9 +56,9 @@ start_mysql() {
   printf '%s\n' 'create database shop;' "create user shop identified by 'test';" 'grant all on *.* to shop with grant option;' >"$folder/start.sql"
   "${as_owner[@]}" "$server" "${options[@]}" --bind-address=127.0.0.1 --port=$port "--socket=$folder/socket" --skip-name-resolve \
     --loose-mysqlx=OFF "--init-file=$folder/start.sql" >>"$folder/log" 2>&1 &
-  mysql_pid=$!
+  mysql_pids+=($!)
   until grep -q "ready for connections" "$folder/log"; do
-    kill -0 $mysql_pid 2>/dev/null || die "$server has not started: $(tail -5 "$folder/log")"
+    kill -0 $! 2>/dev/null || die "$server has not started: $(tail -5 "$folder/log")"
     sleep 0.2
   done
   # shellcheck disable=SC2034 # for the caller
@@ -63,7 +66,9 @@ start_mysql() {
 }
 
 stop_databases() {
-  [ ! -d "$work/postgresql" ] || postgres_tool pg_ctl stop -m immediate >/dev/null 2>&1 || true
-  [ -z "$mysql_pid" ] || { kill -9 "$mysql_pid" && wait "$mysql_pid"; } 2>/dev/null || true
-  mysql_pid=''
+  for postgres_folder in "${postgres_folders[@]}"; do
+    postgres_tool pg_ctl stop -m immediate >/dev/null 2>&1 || true
+  done
+  [ ${#mysql_pids[@]} = 0 ] || { kill -9 "${mysql_pids[@]}" && wait "${mysql_pids[@]}"; } 2>/dev/null || true
+  mysql_pids=() postgres_folders=()
 }

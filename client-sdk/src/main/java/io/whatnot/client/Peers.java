@@ -15,11 +15,12 @@ import javax.sql.DataSource;
 public interface Peers extends Platform {
     /**
      * The instances find each other in the table {@code whatnot_peers} of the service's own database: PostgreSQL, MySQL,
-     * MariaDB or H2. The first instance creates the table if it is missing, and puts a secret for TLS into it, unless you
-     * have set one. <b>Whoever can read the table can join the cluster.</b>
+     * MariaDB or H2. The first instance creates the table if it is missing. Unless you have set a secret, each instance puts its
+     * public key there, and accepts those that it finds. So whoever may write to the table can join the cluster.
      *
      * <p>The cluster has a {@linkplain #fencedAfter fence} of 20 seconds, so it needs no operator after any crash. A lock
-     * never waits for the database, but the cluster pauses while the database is down for longer than the fence.
+     * never waits for the database, but all locks end if the database is down for the fence's time. The very first start waits
+     * for the fence too, unless the database is embedded, or the instance and its database are both on loopback.
      *
      * <p>An instance takes the address of its machine's default route, and two free ports from 7400 to 7599. {@code
      * WHATNOT_ADDRESS} overrides both.
@@ -32,12 +33,11 @@ public interface Peers extends Platform {
     }
 
     /**
-     * The instances are the pods of this pod's namespace that have these labels. The cluster needs no operator: Kubernetes
-     * proves that a process has ended, and keeps the cluster's record in the Lease {@code whatnot-CLUSTER}.
+     * The instances are the pods of this pod's namespace that have these labels. The cluster needs no operator: it keeps its record
+     * in the Lease {@code whatnot-CLUSTER}, and has a {@linkplain #fencedAfter fence} of 20 seconds.
      *
      * <p>The pod's service account needs {@code get} and {@code list} on pods, and {@code create}, {@code get} and {@code
-     * update} on leases. Don't force the deletion of a pod that may still run, and don't delete the Lease while an instance
-     * runs: either can cause two clusters.
+     * update} on leases.
      *
      * @param labels a label selector, as for {@code kubectl get pods --selector}, such as {@code app=shop}
      * @throws IllegalArgumentException if the selector is empty or has characters that no selector has
@@ -73,25 +73,19 @@ public interface Peers extends Platform {
 
         /**
          * The name or address at which the other instances reach this machine. Use {@code 127.0.0.1} on a laptop and in
-         * tests, so that a change of the network does not matter.
+         * tests, which says that all instances are on this machine. With a database on loopback, the first start then needs no wait.
          *
          * @throws IllegalArgumentException if this is no host
          */
         Jdbc host(String host);
 
         /**
-         * The time of the {@linkplain #fencedAfter fence}. The cluster outlasts an outage of the database of about three
-         * quarters of this time without a pause, and waits for all of it after the crash of a majority.
+         * The time of the {@linkplain #fencedAfter fence}. Locks outlast an outage of the database of this time, less 5
+         * seconds. The cluster waits for all of it after the crash of a majority.
          *
          * @param time from 5 seconds to 10 minutes
          */
         Jdbc fenceAfter(Duration time);
-
-        /**
-         * For critical locks: each start that finds no living cluster waits for the fence and a recovery, by default 37 seconds. Lost or
-         * restored rows then can't make it take a running cluster for one that has ended. Set it in all instances.
-         */
-        Jdbc alwaysAwaitFence();
     }
 
     /** The instances in pods. A pod needs none of these options. An option wins over its variable. */
@@ -101,14 +95,14 @@ public interface Peers extends Platform {
 
         /**
          * The container that runs this process; also {@code WHATNOT_KUBERNETES_CONTAINER}. Default: the pod's only
-         * container. If there are several and none is named, the end of a container proves nothing. A crash is then proven
-         * only when the next process has started, or the pod has ended. <b>A wrong name can cause two clusters.</b>
+         * container. If there are several and none is named, the end of a container proves nothing. The locks of a crashed
+         * process are then free only when its session expires. <b>A wrong name can free the locks of a running process.</b>
          */
         Kubernetes container(String name);
 
         /**
          * The pod that runs this process; also {@code WHATNOT_KUBERNETES_POD}. Default: the pod that the token was issued
-         * for, or else {@code POD_NAME}, {@code HOSTNAME} or the host name. <b>A wrong name can cause two clusters.</b>
+         * for, or else {@code POD_NAME}, {@code HOSTNAME} or the host name. <b>A wrong name can free the locks of a running process.</b>
          */
         Kubernetes pod(String name);
 
@@ -128,11 +122,10 @@ public interface Peers extends Platform {
         Kubernetes apiServer(String url);
 
         /**
-         * Gives the cluster a {@linkplain #fencedAfter fence}. It then goes on by itself after machines have failed, and a
-         * deletion by force can't cause two clusters. In return it pauses while the API is down for longer than this time,
-         * and it waits for this time after the crash of a majority, even if Kubernetes has a proof.
+         * The time of the {@linkplain #fencedAfter fence}. Locks outlast an outage of the API of this time, less 5 seconds. The
+         * cluster waits for all of it after the crash of a majority.
          *
-         * @param time from 5 seconds to 10 minutes, such as 30 seconds
+         * @param time from 5 seconds to 10 minutes
          */
         Kubernetes fenceAfter(Duration time);
     }

@@ -27,11 +27,9 @@ public interface Directory extends Platform {
      * What an instance has found. It may be stale.
      *
      * @param entries by endpoint, with the caller
-     * @param recordVersion changes with each write of the record; 0 if there is none
      * @param wasMissing whether the caller was not on the list
-     * @param incarnation changes whenever the directory may have gone back in time; empty if unknown
      */
-    record Listing(Map<String, Entry> entries, long recordVersion, boolean wasMissing, String incarnation) {}
+    record Listing(Map<String, Entry> entries, boolean wasMissing) {}
 
     /** Writes the caller's entry with this random number, and reads the list. */
     Listing enter(long nonce, boolean isOutsider) throws IOException;
@@ -42,21 +40,21 @@ public interface Directory extends Platform {
         return List.copyOf(enter(0, false).entries().keySet());
     }
 
-    /** Whether each start that finds no living cluster waits for the fence and a recovery, whatever the record says. Does not block. */
-    default boolean alwaysAwaitsFence() {
-        return false;
-    }
-
     /** Whether the instance at that endpoint has written this nonce here. The answer is never stale. */
     boolean hasNonce(String endpoint, long nonce) throws IOException;
 
     /** Takes these endpoints off the list. An instance that still runs enters itself again. */
     void remove(Collection<String> endpoints) throws IOException;
 
-    /** The secret that the directory keeps, as of the last call of {@link #enter}; null if it keeps none. */
+    /** The credentials that accept the keys in the directory; null if the instance has other TLS, or none. */
     @Nullable
     CurrentSecret secret();
 
-    /** The next call of {@link #enter} that succeeds gives the directory a new secret. Does not block. */
-    void discardSecret();
+    /** A hash of the keys that this instance accepts. Does not block. */
+    default int keysHash() {
+        return 0;
+    }
+
+    /** Reads the keys again in the background, if this sign differs from that of the last call. Does not block. */
+    default void followKeys(int sign) {}
 }

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 public interface ElasticNode extends EmbeddedNode {
     /**
      * Hands this instance's part in the cluster to the others, and takes none again. It still shows clients the way. If
-     * no other instance is left, it serves until it is closed. Blocks for up to its time for leaving.
+     * no other instance is left, it serves until it is closed. Blocks for up to its time for leaving, or until a successor has the last copy.
      * {@link #close} leaves first.
      */
     void leave();

@@ -6,23 +6,21 @@ import java.util.Objects;
 
 /** The limits for the time of a fence. */
 public final class FenceTime {
+    /** The default. It is twice the default ttl, so that locks outlast a short outage of the record. */
+    public static final Duration USUAL = Duration.ofSeconds(20);
+
     /** Instances hear of renewals once a second, so a shorter fence would close at each change of the leader. */
     private static final Duration MIN = Duration.ofSeconds(5);
 
     private static final Duration MAX = Duration.ofMinutes(10);
 
-    private static final long DIRECTORY_RENEWAL_MILLIS_MAX = 4_000;
+    private static final long RENEWAL_MILLIS_MAX = 4_000;
 
     private FenceTime() {}
 
-    /** How often a leader renews the record. In a {@link Directory}, the first instance waits for that, so it is bounded. */
-    public static long renewalMillis(long fenceMillis, boolean isDirectory) {
-        return isDirectory ? Math.min(fenceMillis / 5, DIRECTORY_RENEWAL_MILLIS_MAX) : fenceMillis / 5;
-    }
-
-    /** How long a directory must stay without a record before an instance takes itself for the first. */
-    public static long firstStartMillis(long fenceMillis) {
-        return Math.max(3_000, 2 * renewalMillis(fenceMillis, true));
+    /** How often a leader renews the record. Locks outlast an outage of the record for the rest of the fence's time. */
+    public static long renewalMillis(long fenceMillis) {
+        return Math.min(fenceMillis / 5, RENEWAL_MILLIS_MAX);
     }
 
     /**

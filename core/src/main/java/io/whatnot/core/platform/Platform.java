@@ -80,9 +80,9 @@ public interface Platform {
 
     /**
      * For a platform with a record: the time of the fence, from 5 seconds to 10 minutes. The leader then renews the record,
-     * and serves only for this time after each renewal. When the record has stood still for longer, other instances go on
+     * and serves only for this time after each renewal; no lock outlasts that either. When the record has stood still for longer, other instances go on
      * without the leader. So the cluster needs neither proofs nor an operator, but it pauses while the record is out of
-     * reach for longer than this time. Does not block.
+     * reach for longer than this time, and a start that finds no record waits for it. Does not block.
      */
     default Optional<Duration> fencedAfter() {
         return Optional.empty();

@@ -164,6 +164,11 @@ public final class ClusterSecret {
         return content.pem();
     }
 
+    /** The certificate that this process shows, as PEM. It is public. */
+    public String certificate() {
+        return new SecretText(List.of(), List.of(own)).pem();
+    }
+
     /** Hides the keys. */
     @Override
     public String toString() {

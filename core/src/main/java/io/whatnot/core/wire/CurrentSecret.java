@@ -5,65 +5,40 @@ import io.grpc.ServerCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
 import io.grpc.util.AdvancedTlsX509KeyManager;
-import java.security.cert.X509Certificate;
-import java.util.List;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The credentials of a {@link ClusterSecret} that can be replaced while they are in use. So a process can open its ports
- * with a secret of its own, and take that of its cluster when it has read it.
- */
+/** The credentials of a {@link ClusterSecret}. They accept its certificates, and perhaps those of a list. */
 public final class CurrentSecret {
-    private final ClusterSecret first;
     private final AdvancedTlsX509KeyManager identity = new AdvancedTlsX509KeyManager();
-    private volatile List<X509Certificate> accepted = List.of();
+    private final SecretTrust trust;
 
-    private volatile boolean isProvisional;
-
-    public CurrentSecret(ClusterSecret first) {
-        this.first = first;
-        replace(first);
+    public CurrentSecret(ClusterSecret secret) {
+        this(secret, null);
     }
 
-    /** Begins with a secret that no other process has. */
-    public static CurrentSecret provisional(ClusterSecret own) {
-        CurrentSecret secret = new CurrentSecret(own);
-        secret.isProvisional = true;
-        return secret;
+    public CurrentSecret(ClusterSecret secret, @Nullable ListedKeys others) {
+        this.trust = new SecretTrust(secret.cluster(), secret.certificates(), others);
+        secret.showBy(identity);
     }
 
-    /** Whether these are the credentials of a provisional secret that is not replaced yet, so that all peers must fail. */
-    public static boolean isProvisional(ServerCredentials credentials) {
+    /** Whether these credentials have a list. The first handshake with a peer may then fail in a healthy cluster. */
+    public static boolean hasList(ServerCredentials credentials) {
         return credentials instanceof TlsServerCredentials tls
                 && tls.getTrustManagers() != null
-                && tls.getTrustManagers().get(0) instanceof Trust trust
-                && trust.isProvisional();
+                && tls.getTrustManagers().get(0) instanceof SecretTrust trust
+                && trust.hasList();
     }
 
-    private final class Trust extends SecretTrust {
-        Trust() {
-            super(first.cluster(), () -> accepted);
-        }
-
-        boolean isProvisional() {
-            return isProvisional;
-        }
-    }
-
-    /** Open connections stay. The first secret is still accepted, because the process may be connecting to itself. */
-    public synchronized void replace(ClusterSecret next) {
-        accepted = Stream.concat(next.certificates().stream(), first.certificates().stream())
-                .distinct()
-                .toList();
-        next.showBy(identity);
-        isProvisional = false;
+    /** New connections show the certificate of this secret. Only for a rolling update from 0.6. */
+    public void show(ClusterSecret secret) {
+        secret.showBy(identity);
     }
 
     /** The credentials of both ports of a node. They refuse a peer without the secret. */
     public ServerCredentials forPeers() {
         return TlsServerCredentials.newBuilder()
                 .keyManager(identity)
-                .trustManager(new Trust())
+                .trustManager(trust)
                 .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
                 .build();
     }
@@ -72,7 +47,7 @@ public final class CurrentSecret {
     public ChannelCredentials toNodes() {
         return TlsChannelCredentials.newBuilder()
                 .keyManager(identity)
-                .trustManager(new Trust())
+                .trustManager(trust)
                 .build();
     }
 }

@@ -29,6 +29,8 @@ public final class GrpcFailures {
     /** Matches the peer's TLS alert about a certificate, in the formats of the JDK and OpenSSL. */
     private static final Pattern ALERT = Pattern.compile("fatal alert: \\w+|ALERT_\\w+");
 
+    private static final Pattern GENERAL_ALERT = Pattern.compile("(?i)internal_error|handshake_failure");
+
     private static final String NOT_ACCEPTED = "its certificate is not accepted: ";
 
     private static final String SAME_SECRET =
@@ -123,11 +125,14 @@ public final class GrpcFailures {
         Matcher alert = ALERT.matcher(text);
         if (cause instanceof SSLException && alert.find()) {
             return new Explanation(
-                    Reason.OWN_CERTIFICATE_REFUSED,
+                    GENERAL_ALERT.matcher(alert.group()).find()
+                            ? Reason.OWN_CERTIFICATE_UNCHECKED
+                            : Reason.OWN_CERTIFICATE_REFUSED,
                     "it refused the TLS connection ("
                             + alert.group().toLowerCase(Locale.ROOT).replace('_', ' ')
                             + "): show a certificate of an authority that the nodes accept, and check the node's log"
-                            + SAME_SECRET);
+                            + SAME_SECRET
+                            + ". Instances with a database and no secret accept only the certificates in their table");
         }
         // Match Netty's exceptions by name, because this module does not depend on Netty.
         return switch (cause.getClass().getSimpleName()) {

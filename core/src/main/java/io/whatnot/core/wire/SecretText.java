@@ -19,8 +19,6 @@ import java.util.regex.Pattern;
  * ignores white space, escapes and quotes, and accepts the whole in Base64. No error quotes the text or has a cause, which
  * could quote it.
  *
- * @param keys at least one
- * @param certificates at least one
  */
 record SecretText(List<PrivateKey> keys, List<X509Certificate> certificates) {
     private static final String DASHES = "-----";

@@ -3,30 +3,38 @@ package io.whatnot.core.wire;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts exactly the certificates of a {@link ClusterSecret}, from any host. They name the cluster, and the handshake
- * proves that the peer has the key.
+ * Accepts exactly the certificates of a {@link ClusterSecret} and of a list, from any host. The handshake proves that the peer
+ * has the key.
  */
-class SecretTrust extends X509ExtendedTrustManager {
+final class SecretTrust extends X509ExtendedTrustManager {
     private static final int FINGERPRINT_BYTES = 4;
 
     private final String cluster;
-    private final Supplier<List<X509Certificate>> current;
+    private final List<X509Certificate> accepted;
+    private final @Nullable ListedKeys others;
 
-    SecretTrust(String cluster, Supplier<List<X509Certificate>> current) {
+    SecretTrust(String cluster, List<X509Certificate> accepted, @Nullable ListedKeys others) {
         this.cluster = cluster;
-        this.current = current;
+        this.accepted = accepted;
+        this.others = others;
+    }
+
+    boolean hasList() {
+        return others != null;
     }
 
     /** The start of the SHA-256 fingerprint. It tells secrets apart, and reveals nothing: each handshake shows the certificate. */
@@ -39,10 +47,39 @@ class SecretTrust extends X509ExtendedTrustManager {
         }
     }
 
-    private void check(X509Certificate[] chain) throws CertificateException {
+    /**
+     * The peer learns by the kind of the alert whether the refusal is final. The JDK and BoringSSL send an alert about the certificate
+     * for this checked exception, and a general one for an unchecked exception.
+     */
+    private void requireListed(X509Certificate shown, ListedKeys list, boolean isServer) throws CertificateException {
+        ListedKeys.Verdict verdict = list.verdictOn(Base64.getEncoder().encodeToString(shown.getEncoded()));
+        if (verdict == ListedKeys.Verdict.LISTED) {
+            return;
+        }
+        String name = "its certificate " + fingerprint(shown);
+        boolean isOfThisCluster = TlsFiles.isNode(shown, cluster);
+        if (verdict == ListedKeys.Verdict.UNKNOWN) {
+            String text = name + " is new, and this instance looks for it in the table of peers";
+            if (isServer) {
+                throw new WrongSecretException(text, isOfThisCluster);
+            }
+            throw new IllegalStateException(text);
+        }
+        WrongSecretException refusal = new WrongSecretException(
+                name + " is not in this instance's table of peers. It uses another database, or a "
+                        + ClusterSecret.VARIABLE + " that is not listed there",
+                isOfThisCluster);
+        refusal.initCause(new CertPathValidatorException(
+                "not listed", null, null, -1, CertPathValidatorException.BasicReason.REVOKED));
+        throw refusal;
+    }
+
+    /** @param isServer whether the chain is that of a server */
+    private void check(X509Certificate[] chain, boolean isServer) throws CertificateException {
         X509Certificate shown = chain[0];
-        List<X509Certificate> accepted = current.get();
-        if (!accepted.contains(shown)) {
+        if (!accepted.contains(shown) && others != null) {
+            requireListed(shown, others, isServer);
+        } else if (!accepted.contains(shown)) {
             boolean isOfThisCluster = TlsFiles.isNode(shown, cluster);
             throw new WrongSecretException(
                     "it has " + (isOfThisCluster ? "another secret" : "no secret of cluster \"" + cluster + "\"")
@@ -59,36 +96,36 @@ class SecretTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain);
+        check(chain, false);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        check(chain);
+        check(chain, false);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        check(chain);
+        check(chain, false);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain);
+        check(chain, true);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        check(chain);
+        check(chain, true);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        check(chain);
+        check(chain, true);
     }
 
     /** None, so that a peer with another secret shows its certificate, and the error can name it. */

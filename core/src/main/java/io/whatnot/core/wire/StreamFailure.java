@@ -36,7 +36,9 @@ public record StreamFailure(Kind kind, Reason reason, String message) {
         /** The peer has a secret for this cluster, but another one. */
         OTHER_SECRET,
         /** This side has accepted the peer's certificate, but the peer refuses this side's. */
-        OWN_CERTIFICATE_REFUSED
+        OWN_CERTIFICATE_REFUSED,
+        /** The same, but the peer does not blame the certificate. It may not have read its {@link ListedKeys} yet. */
+        OWN_CERTIFICATE_UNCHECKED
     }
 
     /** Carries a reason through code that knows only exceptions. */

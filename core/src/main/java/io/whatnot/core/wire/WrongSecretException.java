@@ -13,6 +13,11 @@ public final class WrongSecretException extends CertificateException {
         this.isOfThisCluster = isOfThisCluster;
     }
 
+    /** Whether a {@link ListedKeys list} was read, and lacks the certificate. */
+    public boolean isNotListed() {
+        return getCause() != null;
+    }
+
     /** Whether the certificate says that the peer is a node of this cluster. */
     boolean isOfThisCluster() {
         return isOfThisCluster;

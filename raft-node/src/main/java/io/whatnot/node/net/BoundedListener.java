@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -152,15 +151,14 @@ public final class BoundedListener implements AutoCloseable {
      */
     public ServerBootstrap bootstrap(@Nullable SslContext tls) {
         return new ServerBootstrap()
-                .channelFactory(receiving(tls, false, () -> false))
+                .channelFactory(receiving(tls, false, false))
                 .group(loops, Reception.keepingLoops());
     }
 
     /** @param lacksSecret whether the node has yet to learn its secret, so that failed handshakes need no word */
-    ChannelFactory<ServerChannel> receiving(
-            @Nullable SslContext tls, boolean speaksPlain, BooleanSupplier lacksSecret) {
+    ChannelFactory<ServerChannel> receiving(@Nullable SslContext tls, boolean speaksPlain, boolean hasListOfKeys) {
         Reception reception =
-                new Reception(new FailedHandshakes(whose, lacksSecret), tls, loops, placement, speaksPlain);
+                new Reception(new FailedHandshakes(whose, hasListOfKeys), tls, loops, placement, speaksPlain);
         Consumer<Channel> refusal = whose.equals(CLIENTS) ? new Refusals(tls, loops)::refuse : BoundedListener::drop;
         return () -> serverChannel(reception::receive, refusal);
     }

@@ -15,7 +15,6 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,12 +53,12 @@ final class FailedHandshakes {
             + ClusterSecret.VARIABLE + "; otherwise check their settings for TLS";
 
     private final String whose;
-    private final BooleanSupplier lacksSecret;
+    private final boolean hasListOfKeys;
     private final AtomicLong warnNanos = new AtomicLong(System.nanoTime() - WARN_NANOS);
 
-    FailedHandshakes(String whose, BooleanSupplier lacksSecret) {
+    FailedHandshakes(String whose, boolean hasListOfKeys) {
         this.whose = whose;
-        this.lacksSecret = lacksSecret;
+        this.hasListOfKeys = hasListOfKeys;
     }
 
     /** Watches a connection that has not read anything yet. */
@@ -83,6 +82,9 @@ final class FailedHandshakes {
                 telling = cause;
                 break;
             }
+        }
+        if (hasListOfKeys && !(telling instanceof WrongSecretException wrong && wrong.isNotListed())) {
+            return; // one side has yet to read the other's key
         }
         String text = String.valueOf(telling.getMessage()).replaceAll("\\p{Cntrl}", " "); // it may quote the peer
         text = text.substring(0, Math.min(text.length(), REASON_CHARACTERS_MAX));
@@ -122,7 +124,7 @@ final class FailedHandshakes {
                 refuse(context, tls != null);
                 return;
             }
-            if (tls != null && !lacksSecret.getAsBoolean()) {
+            if (tls != null) {
                 tls.handshakeFuture().addListener(handshake -> {
                     if (!handshake.isSuccess()) {
                         warnIfRefused(host, handshake.cause());

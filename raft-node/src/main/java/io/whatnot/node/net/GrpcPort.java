@@ -49,8 +49,7 @@ public final class GrpcPort {
             throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
         Allocators.configure(builder::withChildOption);
-        return builder.channelFactory(
-                        listener.receiving(tls(credentials), true, () -> CurrentSecret.isProvisional(credentials)))
+        return builder.channelFactory(listener.receiving(tls(credentials), true, CurrentSecret.hasList(credentials)))
                 .bossEventLoopGroup(listener.loops())
                 .workerEventLoopGroup(Reception.keepingLoops())
                 // The pings do its job. Setting it logs a warning if gRPC's greeting has found the connection closed.

@@ -3,12 +3,15 @@ package io.whatnot.spring;
 import static io.whatnot.spring.ElasticProperties.checked;
 
 import io.whatnot.client.Peers;
+import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.spring.tables.WrappedDataSource;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -19,16 +22,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param jdbc Set it to true to let the instances find each other in the application's data source.
  * @param table With jdbc: the name of the table. Default: whatnot_peers.
  * @param host With jdbc: the address of this machine, such as 127.0.0.1 on a laptop. Default: that of its default route.
- * @param fenceAfter With jdbc or kubernetes: the time of the fence. Default: 20s with jdbc, and no fence with kubernetes.
- * @param alwaysAwaitFence With jdbc: whether each start that finds no living cluster waits for the fence and a recovery.
+ * @param fenceAfter With jdbc or kubernetes: the time of the fence. Default: 20s.
  */
 @ConfigurationProperties("whatnot.peers")
 public record JdbcProperties(
         @DefaultValue("false") boolean jdbc,
         @Nullable String table,
         @Nullable String host,
-        @Nullable Duration fenceAfter,
-        @DefaultValue("false") boolean alwaysAwaitFence) {
+        @Nullable Duration fenceAfter) {
     /** A bean that exists when the database has its schema. */
     record Migrated() {}
 
@@ -56,8 +57,6 @@ public record JdbcProperties(
         }
         ElasticProperties.PeersProperties.requireWith("table", table, "jdbc", null);
         ElasticProperties.PeersProperties.requireWith("host", host, "jdbc", null);
-        ElasticProperties.PeersProperties.requireWith(
-                "always-await-fence", alwaysAwaitFence ? true : null, "jdbc", null);
         ElasticProperties.PeersProperties.requireWith("url", own, "jdbc", null);
         if (fenceAfter != null && others.orElse(null) instanceof Peers.Kubernetes pods) {
             return Optional.of(checked("peers.fence-after", () -> pods.fenceAfter(fenceAfter)));
@@ -82,6 +81,13 @@ public record JdbcProperties(
         Peers.Jdbc atHost = host == null ? inTable : checked("peers.host", () -> inTable.host(host));
         Peers.Jdbc fenced =
                 fenceAfter == null ? atHost : checked("peers.fence-after", () -> atHost.fenceAfter(fenceAfter));
-        return alwaysAwaitFence ? fenced.alwaysAwaitFence() : fenced;
+        return own == null && hasTestContainer(beans) ? ((JdbcPeers) fenced).ofTest() : fenced;
+    }
+
+    /** Whether the data source leads to a container of Testcontainers, by {@code @ServiceConnection}. */
+    private static boolean hasTestContainer(ListableBeanFactory beans) {
+        return Stream.of(beans.getBeanNamesForType(ConnectionDetails.class, false, false))
+                .map(name -> String.valueOf(beans.getType(name, false)))
+                .anyMatch(type -> type.endsWith("$JdbcContainerConnectionDetails"));
     }
 }

@@ -79,7 +79,6 @@ final class ElasticPropertiesTest {
             peers.jdbc=true peers.dns=localhost:7400                 | whatnot.peers.jdbc is set, and so is
             peers.dns=localhost:7400 peers.fence-after=30s           | works only with whatnot.peers.jdbc or
             peers.kubernetes=app=shop peers.fence-after=1s           | whatnot.peers.fence-after can't be used
-            peers.kubernetes=app=shop peers.always-await-fence=true  | works only with whatnot.peers.jdbc
             peers.dns=localhost:7400 peers.table=peers               | works only with whatnot.peers.jdbc
             endpoints=127.0.0.1:1 secret=open                        | whatnot.secret can't be used
             """)

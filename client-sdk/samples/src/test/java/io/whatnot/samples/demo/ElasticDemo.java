@@ -3,6 +3,7 @@ package io.whatnot.samples.demo;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
 import io.whatnot.client.Tls;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.samples.demo.Journal.Increment;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -132,7 +133,11 @@ public final class ElasticDemo {
     /** Waits until the cluster has all its voters, so that two are a minority. Returns their names. */
     private List<String> votersLeaderFirst() throws InterruptedException, SQLException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(VOTERS_SECONDS_MAX);
-        Tls tls = Tls.secret(select("content", "name = 'secret'").get(0));
+        ClusterSecret own = ClusterSecret.create("shop");
+        try (Statement statement = database.createStatement()) {
+            statement.execute("insert into whatnot_peers values ('shop', 'observer', 0, '" + own.certificate() + "')");
+        }
+        Tls tls = Tls.secret(own.text() + String.join("\n", select("content", "name like '%:%'")));
         try (NamespaceManager observer =
                 NamespaceManager.builder().tls(tls).connect(String.join(",", running.values()))) {
             while (System.nanoTime() - deadline < 0) {

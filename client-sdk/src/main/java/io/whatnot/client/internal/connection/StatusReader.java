@@ -10,6 +10,8 @@ import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.time.Scheduler;
+import io.whatnot.core.wire.GrpcFailures;
+import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.Wire;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,9 +21,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -40,6 +44,9 @@ public final class StatusReader {
 
     /** The first handshake of a new JVM can take longer than the wait for the other nodes. */
     private static final long FIRST_ANSWER_SECONDS_MAX = 10;
+
+    private static final int KEY_ATTEMPTS = 3;
+    private static final long KEY_MILLIS = 150;
 
     private final Wire wire;
     private final Scheduler scheduler;
@@ -116,6 +123,22 @@ public final class StatusReader {
     }
 
     private CompletableFuture<V1.StatusReply> ask(String endpoint) {
+        return ask(endpoint, KEY_ATTEMPTS);
+    }
+
+    /** An instance refuses a new key while it looks for it in its table. */
+    private CompletableFuture<V1.StatusReply> ask(String endpoint, int attempts) {
+        return askOnce(endpoint).exceptionallyCompose(failure -> {
+            if (attempts == 1 || GrpcFailures.of(failure).reason() != StreamFailure.Reason.OWN_CERTIFICATE_UNCHECKED) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            CompletableFuture<String> paused = new CompletableFuture<>();
+            scheduler.schedule(KEY_MILLIS, () -> paused.complete(endpoint));
+            return paused.thenCompose(same -> ask(same, attempts - 1));
+        });
+    }
+
+    private CompletableFuture<V1.StatusReply> askOnce(String endpoint) {
         try {
             return wire.status(endpoint);
         } catch (RuntimeException e) { // the wire rejects the endpoint as invalid
@@ -132,7 +155,12 @@ public final class StatusReader {
     }
 
     private String problem(CompletableFuture<V1.StatusReply> asked) {
-        return asked.handle((reply, failure) -> failure == null ? "no answer" : String.valueOf(failure.getMessage()))
+        return asked.handle((reply, failure) -> failure == null
+                        ? "no answer"
+                        : String.valueOf((failure instanceof CompletionException
+                                        ? Objects.requireNonNullElse(failure.getCause(), failure)
+                                        : failure)
+                                .getMessage()))
                 .getNow("no answer within " + ReadableDuration.of(wait));
     }
 

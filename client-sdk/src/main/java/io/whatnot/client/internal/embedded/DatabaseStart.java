@@ -6,15 +6,14 @@ import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.embedded.NodeStarter;
 import io.whatnot.core.wire.ClusterSecret;
-import io.whatnot.core.wire.CurrentSecret;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
 /**
- * An instance whose peers are in a database, and its directory. It starts without waiting for the database, so it begins
- * with a secret that nobody else has.
+ * An instance whose peers are in a database, and its directory. It starts without waiting for the database. Unless its user
+ * has chosen its TLS, it gets a secret that nobody else has.
  */
 record DatabaseStart(ElasticNode node, JdbcDirectory directory) {
     /** Instances that start together on one machine may choose the same ports. */
@@ -24,18 +23,17 @@ record DatabaseStart(ElasticNode node, JdbcDirectory directory) {
             throws IOException {
         Map<String, String> settings = new LinkedHashMap<>(plan.settings());
         String cluster = Objects.requireNonNull(settings.get("cluster"));
-        CurrentSecret secret = null;
+        ClusterSecret own = null;
         if (ElasticSettings.saysNothingOfTls(settings)) {
-            ClusterSecret own = ClusterSecret.create(cluster);
+            own = ClusterSecret.create(cluster);
             settings.put(ElasticSettings.SECRET, own.text());
-            secret = CurrentSecret.provisional(own);
         }
         for (int attempt = 1; ; attempt++) {
             JdbcDirectory directory = peers.open(
                     cluster,
                     Objects.requireNonNull(settings.get(ElasticSettings.ENDPOINT)),
                     Integer.parseInt(settings.getOrDefault(ElasticSettings.PEER_PORT, "0")),
-                    secret,
+                    own,
                     context);
             try {
                 return new DatabaseStart(starter.startElastic(settings, directory, plan.audit()), directory);

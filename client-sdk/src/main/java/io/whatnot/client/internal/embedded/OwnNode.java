@@ -67,7 +67,7 @@ public final class OwnNode implements AutoCloseable {
                 ? 0
                 : peers.trustedAfter()
                         .map(time -> time.toMillis() + TtlBounds.USUAL_MILLIS)
-                        .orElse(peers instanceof JdbcPeers jdbc ? jdbc.firstStartMillis() : 0L);
+                        .orElse(0L);
         CompletableFuture<Void> failed = new CompletableFuture<>();
         try {
             if (peers instanceof JdbcPeers jdbc) {
@@ -140,7 +140,7 @@ public final class OwnNode implements AutoCloseable {
         }
     }
 
-    /** The secret that the node takes from its database; null if it takes none. */
+    /** The credentials that accept the keys in the node's database; null if it has other TLS, or none. */
     public @Nullable CurrentSecret secret() {
         return directory == null ? null : directory.secret();
     }

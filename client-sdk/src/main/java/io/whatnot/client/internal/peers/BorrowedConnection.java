@@ -1,6 +1,7 @@
 package io.whatnot.client.internal.peers;
 
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -33,7 +34,8 @@ final class BorrowedConnection {
             if (readsUncommitted) {
                 connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
             }
-            dialect = new Dialect(String.valueOf(connection.getMetaData().getDatabaseProductName()));
+            DatabaseMetaData about = connection.getMetaData();
+            dialect = new Dialect(String.valueOf(about.getDatabaseProductName()), String.valueOf(about.getURL()));
         } catch (SQLFeatureNotSupportedException e) {
             // It works as it is.
         } catch (SQLException | RuntimeException e) {

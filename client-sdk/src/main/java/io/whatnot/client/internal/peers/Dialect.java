@@ -1,12 +1,15 @@
 package io.whatnot.client.internal.peers;
 
-import java.util.Optional;
 import java.util.Set;
 
-/** What differs between databases. */
-record Dialect(String product) {
+/**
+ * What differs between databases. Names of tables need no quotes.
+ *
+ * @param url as the driver reports it; it may have a password
+ */
+record Dialect(String product, String url) {
     /** Before the first connection. */
-    static final Dialect UNKNOWN = new Dialect("");
+    static final Dialect UNKNOWN = new Dialect("", "");
 
     boolean isSupported() {
         return Set.of("", "PostgreSQL", "MySQL", "MariaDB", "H2").contains(product);
@@ -24,35 +27,56 @@ record Dialect(String product) {
 
     /** PostgreSQL restores the rows of a dump before its key, and a row of ours would then be there twice. This fails without the key. */
     String onlyWithKey(String insert) {
-        return product.equals("PostgreSQL") ? insert + " on conflict (cluster_name, name) do nothing" : insert;
+        return isPostgres() ? insert + " on conflict (cluster_name, name) do nothing" : insert;
     }
 
     /**
-     * Selects what no dump, snapshot or replica carries: the creation of the table with a given name, and the start of its server, which
-     * is in the upper bits of {@code uuid_short()}. Empty if the database has no such thing.
+     * An expression for what no dump, snapshot or replica carries: the run of the server, and the creation of the table. MySQL has the
+     * server's id and start in the upper bits of {@code uuid_short()}. H2 has neither replicas nor such a thing.
      */
-    Optional<String> incarnation() {
-        return switch (product) {
-            case "PostgreSQL" ->
-                Optional.of(
-                        "select concat(relfilenode, '-', extract(epoch from pg_postmaster_start_time())) from pg_class where oid = to_regclass(?)");
-            case "MySQL", "MariaDB" ->
-                Optional.of(
-                        "select concat(unix_timestamp(create_time), '-', uuid_short() >> 24) from information_schema.tables where table_name = ? and table_schema = coalesce(nullif(?, ''), database())");
-            default -> Optional.empty();
-        };
+    String incarnation(String table) {
+        if (isPostgres()) {
+            return "concat(extract(epoch from pg_postmaster_start_time()),"
+                    + " '-', (select oid from pg_database where datname = current_database()),"
+                    + " '-', (select xmin from pg_class where oid = to_regclass('" + table + "')))";
+        }
+        return isMySql() ? "concat(uuid_short() >> 24, '-', (" + timeOf("create_time", table) + "))" : "'H2'";
     }
 
-    /** Whether a table of this incarnation tells which transaction wrote a row. PostgreSQL's views have no file, and don't. */
-    boolean hasXmin(String incarnation) {
-        return product.equals("PostgreSQL") && !incarnation.startsWith("0-");
+    /** An expression for the transaction that has written the row, or else for the time in seconds. */
+    String writerOrTime() {
+        return isPostgres() ? "xmin" : isMySql() ? "unix_timestamp()" : "0";
     }
 
-    /** The parameters of {@link #incarnation}. */
-    Object[] partsOf(String table) {
+    /**
+     * The parameter for a record's content. PostgreSQL appends the transaction that writes it. It also commits to its disk first, since a
+     * crash of one backend loses the other commits, and does not end the run of the server.
+     */
+    String stampedContent() {
+        return isPostgres()
+                ? "concat(cast(? as text), txid_current() % 4294967296, left(set_config('synchronous_commit',"
+                        + " replace(current_setting('synchronous_commit'), 'off', 'local'), true), 0))"
+                : "?";
+    }
+
+    /** In MySQL: selects one of the table's times, in seconds. */
+    String timeOf(String column, String table) {
         int dot = table.indexOf('.');
-        return product.equals("PostgreSQL")
-                ? new Object[] {table}
-                : new Object[] {table.substring(dot + 1), table.substring(0, Math.max(0, dot))};
+        return "select unix_timestamp(" + column + ") from information_schema.tables where table_name = '"
+                + table.substring(dot + 1) + "' and table_schema = "
+                + (dot < 0 ? "database()" : "'" + table.substring(0, dot) + "'");
+    }
+
+    boolean isPostgres() {
+        return product.equals("PostgreSQL");
+    }
+
+    @Override
+    public String toString() {
+        return product;
+    }
+
+    boolean isMySql() {
+        return product.equals("MySQL") || product.equals("MariaDB");
     }
 }

@@ -9,6 +9,9 @@ final class Instances {
 
     static final int COUNT_MAX = 1_000;
 
+    /** A table also has the record, and the keys of operators. */
+    static final int ROWS_MAX = COUNT_MAX + 100;
+
     private static final int PORT_MAX = 65_534;
 
     private Instances() {}

@@ -16,28 +16,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A table as the platform of one instance. The cluster has the rows {@code record} and {@code secret}, and a row for
- * each instance, whose name is its endpoint. Its content has the nonce, the port for peers, and the word {@code outsider} if it is one,
- * with blanks between them. Release 0.4 leaves it empty.
+ * A table as the platform of one instance. The cluster has the row {@code record}, and a row for each instance, whose name is its
+ * endpoint. Its content has the nonce, the port for peers, the word {@code outsider} if it is one, and the certificate of its {@link
+ * KeyRing}, with blanks between them.
  */
 public final class JdbcDirectory implements Directory, AutoCloseable {
-    private static final Pattern INSTANCE = Pattern.compile("-?[0-9]+ ([0-9]{1,5})( .*)?");
+    private static final Pattern INSTANCE = Pattern.compile("-?[0-9]+ ([0-9]{1,5})( outsider)?( .*)?");
     private static final String OUTSIDER = " outsider";
-    private static final String SECRET = "secret";
 
     private final JdbcPeers peers;
     private final PeerTable table;
     private final String endpoint;
-    private final @Nullable CurrentSecret secret;
+    private final @Nullable KeyRing keys;
     private final int peerPort;
     private final Logger log;
     private final JdbcRecord record;
     private final ProcessLock lock;
+    private final Neighbours neighbours;
 
-    /** The text of the table's secret; empty until it has been read. */
-    private volatile String adopted = "";
-
-    private volatile boolean needsNewSecret;
     private volatile boolean hasEntered;
 
     JdbcDirectory(
@@ -45,16 +41,18 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
             PeerTable table,
             String endpoint,
             int peerPort,
-            @Nullable CurrentSecret secret,
+            @Nullable ClusterSecret own,
             JdbcContext context) {
         this.peers = peers;
         this.table = table;
         this.endpoint = endpoint;
-        this.secret = secret;
+        this.keys = own == null ? null : new KeyRing(own, table, context);
         this.peerPort = peerPort;
         this.log = context.log();
-        this.lock = new ProcessLock(context.folder());
-        this.record = new JdbcRecord(table, lock, log);
+        this.lock = new ProcessLock(context.folder(), table.cluster(), Endpoints.port(endpoint));
+        this.neighbours = new Neighbours(table.cluster(), endpoint, lock, peers.isOfTest());
+        this.record = new JdbcRecord(
+                table, lock, neighbours, peers.fencedAfter().orElseThrow().toMillis(), context);
     }
 
     @Override
@@ -73,89 +71,53 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
     }
 
     @Override
-    public boolean alwaysAwaitsFence() {
-        return peers.alwaysAwaitsFence();
+    public @Nullable CurrentSecret secret() {
+        return keys == null ? null : keys.credentials();
     }
 
     @Override
-    public @Nullable CurrentSecret secret() {
-        return secret;
+    public int keysHash() {
+        return keys == null ? 0 : keys.hash();
     }
 
-    /**
-     * Writes the own row each time. So a read-only database counts as down, and nobody takes over as soon as it is back. The
-     * secret comes first, because the other instances call this one once it is listed.
-     */
+    @Override
+    public void followKeys(int sign) {
+        if (keys != null) {
+            keys.follow(sign);
+        }
+    }
+
+    /** Writes the own row each time. So a read-only database counts as down, and nobody takes over as soon as it is back. */
     @Override
     public Listing enter(long nonce, boolean isOutsider) throws IOException {
-        if (needsNewSecret) {
-            table.overwrite(SECRET, ClusterSecret.create(table.cluster()).text());
-            needsNewSecret = false;
-        }
-        Map<String, PeerTable.Row> rows = new LinkedHashMap<>();
-        table.readAll(Instances.COUNT_MAX + 2).forEach(row -> rows.put(row.name(), row));
-        if (secret != null) {
-            adopt(secret, Optional.ofNullable(rows.get(SECRET)));
-        }
-        String content = nonce + " " + peerPort + (isOutsider ? OUTSIDER : "");
+        record.lookFirst();
+        neighbours.uses(table.dialect());
+        String content = nonce + " " + peerPort + (isOutsider ? OUTSIDER : "")
+                + (keys == null ? "" : " " + keys.ownCertificate());
         boolean wasMissing = !table.overwrite(endpoint, content);
         if (wasMissing && !table.insert(endpoint, content) && !table.overwrite(endpoint, content)) {
             throw table.wrongKey();
         }
         hasEntered = true;
-
         Map<String, Entry> entries = new LinkedHashMap<>();
-        rows.values().stream()
-                .filter(row -> Endpoints.isOne(row.name()))
-                .forEach(row -> entries.put(Endpoints.checked(row.name()), entryOf(row)));
+        (keys == null ? table.readAll(Instances.ROWS_MAX) : keys.read())
+                .stream()
+                        .filter(row -> Endpoints.isOne(row.name()))
+                        .forEach(row -> entries.put(Endpoints.checked(row.name()), entryOf(row)));
         entries.put(endpoint, new Entry(0, peerPort, isOutsider));
-        PeerTable.Row recorded = rows.get(JdbcRecord.NAME);
-        return new Listing(entries, recorded == null ? 0 : recorded.version(), wasMissing, table.incarnation(SECRET));
+        return new Listing(entries, wasMissing);
     }
 
     private static Entry entryOf(PeerTable.Row row) {
         Matcher content = INSTANCE.matcher(row.content());
-        return new Entry(
-                row.version(),
-                content.matches() ? Integer.parseInt(content.group(1)) : 0,
-                row.content().contains(OUTSIDER));
+        return content.matches()
+                ? new Entry(row.version(), Integer.parseInt(content.group(1)), content.group(2) != null)
+                : new Entry(row.version(), 0, false);
     }
 
     @Override
     public boolean hasNonce(String other, long nonce) throws IOException {
         return table.beginsWith(other, nonce + " ");
-    }
-
-    @Override
-    public void discardSecret() {
-        needsNewSecret = secret != null;
-    }
-
-    /** If the row was deleted, a running instance puts it back. */
-    private void adopt(CurrentSecret current, Optional<PeerTable.Row> found) throws IOException {
-        String text = found.isPresent() ? found.get().content() : propose();
-        if (text.equals(adopted)) {
-            return;
-        }
-        try {
-            current.replace(
-                    ClusterSecret.parse(text, "the secret in the database").requireCluster(table.cluster()));
-        } catch (IllegalArgumentException e) {
-            throw new IOException(
-                    e.getMessage() + ". To get a new one, delete the row \"secret\" of " + peers.tableName(), e);
-        }
-        adopted = text;
-    }
-
-    private String propose() throws IOException {
-        String own = adopted.isEmpty() ? ClusterSecret.create(table.cluster()).text() : adopted;
-        return table.insert(SECRET, own)
-                ? own
-                : table.read(SECRET)
-                        .orElseThrow(() -> new IOException("the database does not show a row that it has. Let the data"
-                                + " source read from the primary, and not from a replica. The table's primary key must be"
-                                + " (cluster_name, name)"))
-                        .content();
     }
 
     @Override
@@ -198,6 +160,7 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
                     e.getMessage());
         } finally {
             lock.release(isUnrecorded);
+            neighbours.close();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.whatnot.client.internal.peers;
 
 import io.whatnot.client.Peers;
 import io.whatnot.core.embedded.FenceTime;
-import io.whatnot.core.wire.CurrentSecret;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of {@code Peers.jdbc}. Each instance {@linkplain #open opens} a directory of its own with them. */
 public final class JdbcPeers implements Peers.Jdbc {
-    /** With the recovery that follows it, locks work again about 40 s after the crash of all instances. */
-    private static final Duration FENCE = Duration.ofSeconds(20);
-
     private static final Pattern TABLE =
             Pattern.compile("([A-Za-z_][A-Za-z0-9_]{0,62}\\.)?[A-Za-z_][A-Za-z0-9_]{0,62}");
 
@@ -25,21 +22,24 @@ public final class JdbcPeers implements Peers.Jdbc {
     private final String table;
     private final @Nullable String host;
     private final Duration fence;
-    private final boolean alwaysAwaitsFence;
+    private final boolean isOfTest;
 
-    private JdbcPeers(
-            DataSource database, String table, @Nullable String host, Duration fence, boolean alwaysAwaitsFence) {
+    private JdbcPeers(DataSource database, String table, @Nullable String host, Duration fence, boolean isOfTest) {
         this.database = database;
         this.table = table;
         this.host = host;
         this.fence = fence;
-        this.alwaysAwaitsFence = alwaysAwaitsFence;
+        this.isOfTest = isOfTest;
     }
 
     /** See {@link Peers#jdbc}. */
     public static Peers.Jdbc of(DataSource database) {
         return new JdbcPeers(
-                Objects.requireNonNull(database, "database must not be null"), "whatnot_peers", null, FENCE, false);
+                Objects.requireNonNull(database, "database must not be null"),
+                "whatnot_peers",
+                null,
+                FenceTime.USUAL,
+                false);
     }
 
     @Override
@@ -49,7 +49,7 @@ public final class JdbcPeers implements Peers.Jdbc {
             throw new IllegalArgumentException("the table is named \"" + name + "\". Use at most 63 letters, digits and"
                     + " underscores, with a letter first; a schema and a dot may come before them");
         }
-        return new JdbcPeers(database, stripped, host, fence, alwaysAwaitsFence);
+        return new JdbcPeers(database, stripped, host, fence, isOfTest);
     }
 
     @Override
@@ -60,22 +60,21 @@ public final class JdbcPeers implements Peers.Jdbc {
             throw new IllegalArgumentException("the host is \"" + name + "\". Write a name or an IP address without a"
                     + " port, such as 127.0.0.1. To choose the port too, set WHATNOT_ADDRESS to host:port");
         }
-        return new JdbcPeers(
-                database, table, Endpoints.host(Endpoints.checked(bracketed + ":1")), fence, alwaysAwaitsFence);
+        return new JdbcPeers(database, table, Endpoints.host(Endpoints.checked(bracketed + ":1")), fence, isOfTest);
     }
 
     @Override
     public Peers.Jdbc fenceAfter(Duration time) {
-        return new JdbcPeers(database, table, host, FenceTime.checked(time), alwaysAwaitsFence);
+        return new JdbcPeers(database, table, host, FenceTime.checked(time), isOfTest);
     }
 
-    @Override
-    public Peers.Jdbc alwaysAwaitFence() {
+    /** For a database that this process has started for a test, so that no other process has instances in it. */
+    public Peers.Jdbc ofTest() {
         return new JdbcPeers(database, table, host, fence, true);
     }
 
-    boolean alwaysAwaitsFence() {
-        return alwaysAwaitsFence;
+    boolean isOfTest() {
+        return isOfTest;
     }
 
     @Override
@@ -104,24 +103,15 @@ public final class JdbcPeers implements Peers.Jdbc {
     /**
      * Returns the platform of one instance. It does nothing until it is used.
      *
-     * @param secret follows the table's secret; null if the instance has its own, or no TLS
+     * @param own the key of this instance; null if its user has set a secret or certificates, or wants no TLS
      * @param peerPort 0 for the port after that of the endpoint
      */
     public JdbcDirectory open(
-            String cluster, String endpoint, int peerPort, @Nullable CurrentSecret secret, JdbcContext context) {
+            String cluster, String endpoint, int peerPort, @Nullable ClusterSecret own, JdbcContext context) {
         long restoreMillis =
                 fence.toMillis() * 2 / 5; // the leader notices after another fifth, so its fence stays open
         PeerTable rows = new PeerTable(new KeptConnection(database, context), table, cluster, restoreMillis, context);
-        return new JdbcDirectory(this, rows, endpoint, peerPort, secret, context);
-    }
-
-    /** See {@link FenceTime#firstStartMillis}. */
-    public long firstStartMillis() {
-        return FenceTime.firstStartMillis(fence.toMillis());
-    }
-
-    String tableName() {
-        return table;
+        return new JdbcDirectory(this, rows, endpoint, peerPort, own, context);
     }
 
     @Override

@@ -239,7 +239,8 @@ final class KeptConnection {
         if (old != null) {
             release(old::giveBack);
         }
-        if (!next.dialect().equals(dialect) && !next.dialect().isSupported()) {
+        if (!next.dialect().product().equals(dialect.product())
+                && !next.dialect().isSupported()) {
             context.log().warn("{}.", next.dialect().whyUnsupported());
         }
         dialect = next.dialect();

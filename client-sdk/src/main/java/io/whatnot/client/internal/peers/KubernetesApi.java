@@ -298,7 +298,7 @@ final class KubernetesApi {
     }
 
     /** The failure for an answer that is older than what an instance has already seen. */
-    IOException stale() {
+    private IOException stale() {
         return new IOException("The Kubernetes API at " + server + " is stale: it is behind a version that an instance"
                 + " has seen. Check the health of the control plane, and that no cache is on the way");
     }

@@ -33,13 +33,13 @@ final class KubernetesOptions {
 
     private final Map<String, String> variables;
     private final int port;
-    private final Optional<Duration> fence;
+    private final Duration fence;
 
     KubernetesOptions(Map<String, String> variables) {
-        this(variables, PORT_NOT_SET, Optional.empty());
+        this(variables, PORT_NOT_SET, FenceTime.USUAL);
     }
 
-    private KubernetesOptions(Map<String, String> variables, int port, Optional<Duration> fence) {
+    private KubernetesOptions(Map<String, String> variables, int port, Duration fence) {
         this.variables = Map.copyOf(variables);
         this.port = port;
         this.fence = fence;
@@ -56,10 +56,10 @@ final class KubernetesOptions {
     }
 
     KubernetesOptions withFence(Duration time) {
-        return new KubernetesOptions(variables, port, Optional.of(FenceTime.checked(time)));
+        return new KubernetesOptions(variables, port, FenceTime.checked(time));
     }
 
-    Optional<Duration> fence() {
+    Duration fence() {
         return fence;
     }
 

@@ -40,9 +40,6 @@ public final class KubernetesPeers implements Peers.Kubernetes {
     /** The UID of the own pod when it was first read. */
     private final AtomicReference<String> ownUid = new AtomicReference<>("");
 
-    /** The last record that was found to come from a backup. */
-    private volatile String restoredRecord = "";
-
     private final ApiPause pause;
 
     KubernetesPeers(String labels, KubernetesOptions options, Surroundings surroundings) {
@@ -112,7 +109,7 @@ public final class KubernetesPeers implements Peers.Kubernetes {
 
     @Override
     public Optional<Duration> fencedAfter() {
-        return options.fence();
+        return Optional.of(options.fence());
     }
 
     private Peers.Kubernetes with(String variable, String value) {
@@ -252,30 +249,17 @@ public final class KubernetesPeers implements Peers.Kubernetes {
     }
 
     @Override
-    public String remedyFor(Identity process) {
-        return process.machine().isEmpty()
-                ? ""
-                : "If that machine is down for good, make sure that it is switched off. Then run: kubectl delete node "
-                        + process.machine();
-    }
-
-    @Override
     public Fate fateOf(Identity process) throws IOException {
         Optional<PodProcess> known = PodProcess.of(process);
         if (known.isEmpty()) {
             return Fate.unknown("it has not named a pod. Use Peers.kubernetes in all instances of the cluster");
         }
-        KubernetesApi api = api();
-        Fate fate = (restoredRecord.contains(process.sandbox()) ? known.get().withoutVersion() : known.get()).fate(api);
-        if (fate.hasEnded()) {
-            ownPod(api); // an API that does not know the own pod is the wrong one, or has given this instance up
-        }
-        return fate;
+        return known.get().fate(api());
     }
 
     @Override
     public Optional<RecordStore> recordOf(String cluster) {
-        return Optional.of(new LeaseRecord(this::api, cluster, service(), text -> restoredRecord = text));
+        return Optional.of(new LeaseRecord(this::api, cluster, service()));
     }
 
     private Pod ownPod(KubernetesApi api) throws IOException {

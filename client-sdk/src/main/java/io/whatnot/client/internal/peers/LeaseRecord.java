@@ -1,8 +1,9 @@
 package io.whatnot.client.internal.peers;
 
 import io.whatnot.client.internal.peers.KubernetesApi.Resource;
-import io.whatnot.core.platform.Platform.RecordStore;
+import io.whatnot.core.embedded.RestorableStore;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,12 +11,10 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** A cluster's record, in an annotation of a Lease object. The Lease has no holder and no duration, so it never expires. */
-final class LeaseRecord implements RecordStore {
+final class LeaseRecord implements RestorableStore {
     private static final String RECORD = "whatnot.io/record";
     private static final String SERVICE = "whatnot.io/service";
     private static final String PREVIOUS_VERSION = "whatnot.io/previous-version";
@@ -33,14 +32,10 @@ final class LeaseRecord implements RecordStore {
     private final String name;
     private final String service;
 
-    private final Consumer<String> onRestored;
-
     /** As it was last read. An update replaces the whole object, so it sends back what others have added. */
     private volatile Json lastMetadata = Json.MISSING;
 
-    /** @param onRestored gets the text of a record that comes from a backup */
-    LeaseRecord(Access access, String cluster, String service, Consumer<String> onRestored) {
-        this.onRestored = onRestored;
+    LeaseRecord(Access access, String cluster, String service) {
         this.access = access;
         this.name = nameOf(cluster);
         this.service = service;
@@ -64,11 +59,11 @@ final class LeaseRecord implements RecordStore {
     }
 
     @Override
-    public Optional<Version> read() throws IOException {
+    public Reading inspect() throws IOException {
         KubernetesApi api = access.api();
         Json lease = api.get(Resource.LEASES, name);
         if (lease == null) {
-            return Optional.empty();
+            return new Reading(null, "", false, null);
         }
         Json metadata = lease.at("metadata");
         Json annotations = metadata.at("annotations");
@@ -83,11 +78,8 @@ final class LeaseRecord implements RecordStore {
                     + " If you have changed the labels, stop all old instances, then run: kubectl annotate --overwrite"
                     + " --namespace " + api.namespace() + " lease " + name + " '" + SERVICE + "=" + service + "'");
         }
-        if (isRestored(metadata)) {
-            onRestored.accept(annotations.textAt(RECORD));
-        }
         lastMetadata = metadata;
-        return Optional.of(new Version(annotations.textAt(RECORD), tagOf(metadata)));
+        return new Reading(new Version(annotations.textAt(RECORD), tagOf(metadata)), "", !isRestored(metadata), null);
     }
 
     private static String tagOf(Json metadata) {
@@ -98,7 +90,14 @@ final class LeaseRecord implements RecordStore {
     private static boolean isRestored(Json metadata) {
         Json annotations = metadata.at("annotations");
         return (annotations.has(OWN_UID) && !annotations.textAt(OWN_UID).equals(metadata.textAt("uid")))
-                || PodProcess.isOlder(metadata.textAt("resourceVersion"), annotations.textAt(PREVIOUS_VERSION));
+                || isOlder(metadata.textAt("resourceVersion"), annotations.textAt(PREVIOUS_VERSION));
+    }
+
+    /** The versions of kube-apiserver are numbers that grow. Other servers may have other forms. */
+    private static boolean isOlder(String one, String other) {
+        return one.matches("[0-9]{1,30}")
+                && other.matches("[0-9]{1,30}")
+                && new BigInteger(one).compareTo(new BigInteger(other)) < 0;
     }
 
     @Override

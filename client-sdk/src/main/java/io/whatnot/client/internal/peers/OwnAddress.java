@@ -10,6 +10,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Chooses an endpoint for an instance whose platform gives it none. */
@@ -60,6 +63,14 @@ final class OwnAddress {
                         "no two ports from " + PORT_MIN + " to " + PORT_MAX + " are free at " + host
                                 + ". Set the variable WHATNOT_ADDRESS to host:port, where the port and the next are free",
                         null));
+    }
+
+    /** The first of each pair of ports in which an instance may listen. */
+    static Set<Integer> takenPorts(String host) {
+        return IntStream.iterate(PORT_MIN, port -> port < PORT_MAX, port -> port + 2)
+                .filter(port -> !isFree(Instances.endpoint(host.replaceAll("[\\[\\]]", ""), port)))
+                .boxed()
+                .collect(Collectors.toSet());
     }
 
     /** Tries the second port first, because a running instance never lets go of that one. */

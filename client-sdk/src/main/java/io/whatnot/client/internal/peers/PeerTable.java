@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -24,7 +25,7 @@ final class PeerTable {
     private static final Pattern SCHEMA = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
     /** @param version random, and new with each write */
-    record Row(String name, long version, String content) {}
+    record Row(String name, long version, String content, String evidence) {}
 
     private final KeptConnection connection;
     private final String table;
@@ -54,9 +55,16 @@ final class PeerTable {
                 + " version bigint not null, content text not null, primary key (cluster_name, name))";
     }
 
-    Optional<Row> read(String name) throws IOException {
+    Dialect dialect() {
+        return connection.dialect();
+    }
+
+    /** @param withEvidence whether the row gets the incarnation, a blank, and {@link Dialect#writerOrTime} */
+    Optional<Row> read(String name, boolean withEvidence) throws IOException {
+        Function<Dialect, String> evidence = dialect ->
+                withEvidence ? "concat(" + dialect.incarnation(table) + ", ' ', " + dialect.writerOrTime() + ")" : "''";
         return execute(
-                        dialect -> dialect.fromPrimary(selection("and name = ?")),
+                        dialect -> dialect.fromPrimary(selection(evidence.apply(dialect), "and name = ?")),
                         statement -> rows(statement, 1),
                         cluster,
                         name)
@@ -64,13 +72,14 @@ final class PeerTable {
                 .findAny();
     }
 
-    /** It may read from a replica. Long rows come first, so the limit cuts only those of instances. */
+    /** It may read from a replica. */
     List<Row> readAll(int limit) throws IOException {
-        return execute(any -> selection("order by length(content) desc"), statement -> rows(statement, limit), cluster);
+        return execute(any -> selection("''", "order by name desc"), statement -> rows(statement, limit), cluster);
     }
 
-    private String selection(String rest) {
-        return "select cluster_name, name, version, content from " + table + " where cluster_name = ? " + rest;
+    private String selection(String evidence, String rest) {
+        return "select cluster_name, name, version, content, " + evidence + " from " + table
+                + " where cluster_name = ? " + rest;
     }
 
     private List<Row> rows(PreparedStatement statement, int limit) throws SQLException {
@@ -83,7 +92,10 @@ final class PeerTable {
                     throw new OtherCaseException(its);
                 }
                 rows.add(new Row(
-                        found.getString(2), found.getLong(3), Objects.requireNonNullElse(found.getString(4), "")));
+                        found.getString(2),
+                        found.getLong(3),
+                        Objects.requireNonNullElse(found.getString(4), ""),
+                        Objects.requireNonNullElse(found.getString(5), "")));
             }
         }
         return rows;
@@ -100,8 +112,14 @@ final class PeerTable {
 
     /** Returns false if there is such a row. */
     boolean insert(String name, String content) throws IOException {
-        String sql = "insert into " + table + " (cluster_name, name, version, content) values (?, ?, ?, ?)";
-        return execute(dialect -> dialect.onlyWithKey(sql), PeerTable::inserts, cluster, name, newVersion(), content);
+        return insert(name, newVersion(), content, "?");
+    }
+
+    /** @param parameter the expression that takes the content */
+    boolean insert(String name, long version, String content, String parameter) throws IOException {
+        String sql =
+                "insert into " + table + " (cluster_name, name, version, content) values (?, ?, ?, " + parameter + ")";
+        return execute(dialect -> dialect.onlyWithKey(sql), PeerTable::inserts, cluster, name, version, content);
     }
 
     private static boolean inserts(PreparedStatement statement) throws SQLException {
@@ -116,9 +134,9 @@ final class PeerTable {
     }
 
     /** Returns false unless the row has that version. */
-    boolean replace(long version, Row next) throws IOException {
+    boolean replace(long version, Row next, String parameter) throws IOException {
         return updates(
-                "set version = ?, content = ? where cluster_name = ? and name = ? and version = ?",
+                "set version = ?, content = " + parameter + " where cluster_name = ? and name = ? and version = ?",
                 next.version,
                 next.content,
                 cluster,
@@ -223,20 +241,31 @@ final class PeerTable {
                 + creation();
     }
 
-    /**
-     * Changes when the table is created again, and with each run of a server; empty if the database does not tell. Call it after another statement.
-     *
-     * @param lastingRow is hardly ever written, so PostgreSQL shows by it that rows were loaded from a backup
-     */
-    String incarnation(String lastingRow) throws IOException {
-        Dialect dialect = connection.dialect();
-        Optional<String> sql = dialect.incarnation();
-        String ofTable = sql.isEmpty() ? "" : String.join(" ", texts(any -> sql.get(), dialect.partsOf(table)));
-        if (!dialect.hasXmin(ofTable)) {
-            return ofTable;
+    /** See {@link Dialect#incarnation}; empty if the database does not tell. */
+    String incarnation() throws IOException {
+        return String.join("", texts(dialect -> "select " + dialect.incarnation(table)));
+    }
+
+    /** In MySQL: when a row of the table was last changed, in seconds; the highest number if that is unknown. */
+    long changedAt() throws IOException {
+        try {
+            return connection.execute(dialect -> dialect.timeOf("update_time", table), PeerTable::freshTime);
+        } catch (SQLException unknown) {
+            return Long.MAX_VALUE;
         }
-        String writer = "select concat(xmin, '/') from " + table + " where cluster_name = ? and name = ?";
-        return String.join("", texts(any -> writer, cluster, lastingRow)) + ofTable;
+    }
+
+    /** MySQL keeps this figure for a day by default. MariaDB does not, and skips these comments. */
+    private static long freshTime(PreparedStatement query) throws SQLException {
+        try (Statement settings = query.getConnection().createStatement()) {
+            settings.execute("set @whatnot = 1 /*!80003 , session information_schema_stats_expiry = 0 */");
+            try (ResultSet found = query.executeQuery()) {
+                long seconds = found.next() ? found.getLong(1) : 0;
+                return seconds == 0 ? Long.MAX_VALUE : seconds;
+            } finally {
+                settings.execute("set @whatnot = null /*!80003 , session information_schema_stats_expiry = default */");
+            }
+        }
     }
 
     /** Those with a table of this name. */
@@ -289,7 +318,10 @@ final class PeerTable {
         return context.random().nextLong(1, Long.MAX_VALUE);
     }
 
-    /** A missing table is created. That can fail because another instance does the same, so the statement decides. */
+    /**
+     * A missing table is created. That can fail because another instance does the same, so the statement decides. A proxy such as
+     * ShardingSphere has errors of its own, so at first any unknown error may mean that the table is missing.
+     */
     private <T> T execute(Function<Dialect, String> sql, KeptConnection.Use<T> use, Object... parameters)
             throws IOException {
         String whyNotCreated = "";
@@ -305,12 +337,17 @@ final class PeerTable {
                                     + ReadableDuration.ofMillis(restoreMillis) + ", this instance creates it again",
                             e);
                 }
-                if (attempt == ATTEMPTS || !(SqlFailure.lacksTable(e) || SqlFailure.hasLostRace(e))) {
+                boolean mayLackTable = SqlFailure.lacksTable(e) || (!hasExisted() && SqlFailure.isUnknown(e));
+                if (attempt == ATTEMPTS || !(mayLackTable || SqlFailure.hasLostRace(e))) {
                     throw new IOException(explain(e, whyNotCreated), e);
                 }
-                whyNotCreated = SqlFailure.lacksTable(e) ? create() : "";
+                whyNotCreated = mayLackTable ? create() : "";
             }
         }
+    }
+
+    private synchronized boolean hasExisted() {
+        return hasExisted;
     }
 
     private synchronized void exists() {

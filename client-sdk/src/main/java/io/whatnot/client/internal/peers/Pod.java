@@ -61,6 +61,8 @@ record Pod(Json json) {
     /** The phase alone is not enough: a controller or an eviction can set it before the containers have stopped. */
     boolean hasFinished() {
         return (phase().equals("Succeeded") || phase().equals("Failed"))
+                && specs("containers")
+                        .allMatch(spec -> status(spec.textAt("name")).has("state", "terminated"))
                 && statuses().noneMatch(status -> status.has("state", "running"));
     }
 

@@ -4,24 +4,21 @@ import io.whatnot.client.internal.peers.KubernetesApi.Resource;
 import io.whatnot.core.platform.Platform.Fate;
 import io.whatnot.core.platform.Platform.Identity;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A process in a pod, and the proofs of its end: its pod is gone, its pod has finished, or its container has ended.
+ * A process in a pod, and the proofs of its end: its kubelet reports that its container has ended, or all of the pod's.
+ * A pod that has vanished from the API proves nothing, because anybody can delete it by force, or delete its Node.
  *
  * <p>A process can't learn which run of its container it is in: the status may still show an earlier run, and restart counts
  * can start again. So it notes a time at which it ran. The runs of a container never overlap, so any start or end after that
  * time proves its end. Both times come from the clock of the pod's machine.
  *
- * @param version a version of the pod that the process has read
+ * @param version a version of the pod that the process has read; only release 0.6 needs it
  * @param container empty if it is not known
  * @param ranAt a time at which the process ran, and not before any time that the status showed then
  */
@@ -70,11 +67,6 @@ record PodProcess(String namespace, String pod, String uid, String version, Stri
                 + ranAt.toEpochMilli();
     }
 
-    /** For a process that may have run in another Kubernetes cluster, whose versions mean nothing here. */
-    PodProcess withoutVersion() {
-        return new PodProcess(namespace, pod, uid, "", container, ranAt);
-    }
-
     Fate fate(KubernetesApi api) throws IOException {
         if (!namespace.equals(api.namespace())) {
             return Fate.unknown(
@@ -83,13 +75,9 @@ record PodProcess(String namespace, String pod, String uid, String version, Stri
         }
         Json json = api.get(Resource.PODS, pod);
         if (json == null || !new Pod(json).uid().equals(uid)) {
-            checkIsGone(api);
-            return Fate.ended("its pod " + pod + (json == null ? " is gone" : " is gone, and a new pod has that name"));
+            return Fate.unknown("its pod " + pod + " is gone, but the process may still run");
         }
         Pod current = new Pod(json);
-        if (isOlder(current.version(), version)) {
-            throw api.stale();
-        }
         if (current.hasFinished()) {
             return Fate.ended("its pod " + pod + " has finished, with the phase " + current.phase());
         }
@@ -103,29 +91,5 @@ record PodProcess(String namespace, String pod, String uid, String version, Stri
                         ? ". The pod has several containers: set " + KubernetesOptions.CONTAINER
                                 + " to get that report sooner"
                         : ""));
-    }
-
-    /**
-     * A stale read would also lack the pod, or show an earlier pod of its name. Unlike "not found", a list has a version. So
-     * it shows whether the absence is newer than the pod.
-     */
-    private void checkIsGone(KubernetesApi api) throws IOException {
-        Map<String, String> query = new HashMap<>(Map.of("fieldSelector", "metadata.name=" + pod));
-        if (!version.isEmpty()) {
-            query.putAll(Map.of("resourceVersion", version, "resourceVersionMatch", "NotOlderThan"));
-        }
-        Json list = api.list(Resource.PODS, query, Set.of("metadata", "resourceVersion", "items", "uid"));
-        if (isOlder(list.textAt("metadata", "resourceVersion"), version)
-                || list.at("items").items().stream()
-                        .anyMatch(item -> new Pod(item).uid().equals(uid))) {
-            throw api.stale();
-        }
-    }
-
-    /** The versions of kube-apiserver are numbers that grow. Other servers may have other forms. */
-    static boolean isOlder(String one, String other) {
-        return one.matches("[0-9]{1,30}")
-                && other.matches("[0-9]{1,30}")
-                && new BigInteger(one).compareTo(new BigInteger(other)) < 0;
     }
 }

@@ -12,7 +12,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -27,10 +29,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessLock {
     private static final Pattern NAME = Pattern.compile("whatnot-process-([0-9]{1,18})-([0-9]{1,18})-[0-9]+\\.lock");
+    /** The last number begins with a hash of the cluster's name, and the port. */
+    private static final Pattern OF_INSTANCE = Pattern.compile(".*-0([0-9]{10})([0-9]{5})[0-9]+\\.lock");
+
     /** So many files of killed processes stay, for the next starts of their services. */
     private static final int KEPT_MAX = 32;
 
     private final Path folder;
+    private final String clusterDigits;
+    private final String portDigits;
 
     /** The evidence of the last deaths that this process has proven, and whether it has deleted their files. */
     private final Map<String, Boolean> proven = new LinkedHashMap<>();
@@ -39,8 +46,10 @@ final class ProcessLock {
     private @Nullable FileChannel channel;
     private boolean isClosed;
 
-    ProcessLock(Path folder) {
+    ProcessLock(Path folder, String cluster, int port) {
         this.folder = folder;
+        this.clusterDigits = String.format(Locale.ROOT, "%010d", Integer.toUnsignedLong(cluster.hashCode()));
+        this.portDigits = String.format(Locale.ROOT, "%05d", port);
     }
 
     /** Takes the lock, and returns the evidence for {@link #hasEnded}; empty if the folder gives no locks. */
@@ -52,7 +61,10 @@ final class ProcessLock {
             if (file == null) {
                 deleteOldFiles();
                 ProcessHandle own = ProcessHandle.current();
-                file = Files.createTempFile(folder, "whatnot-process-" + own.pid() + "-" + startOf(own) + "-", ".lock");
+                file = Files.createTempFile(
+                        folder,
+                        "whatnot-process-" + own.pid() + "-" + startOf(own) + "-0" + clusterDigits + portDigits,
+                        ".lock");
                 channel = FileChannel.open(file, StandardOpenOption.WRITE);
                 channel.lock();
             }
@@ -76,6 +88,24 @@ final class ProcessLock {
             proven.remove(proven.keySet().iterator().next());
         }
         return true;
+    }
+
+    /** The ports of the instances that run with this folder, and whether each is of this cluster; null if the folder does not tell. */
+    synchronized @Nullable Map<Integer, Boolean> running() {
+        String[] names = acquire().isEmpty()
+                ? null
+                : folder.toFile().list((parent, name) -> NAME.matcher(name).matches());
+        if (names == null) {
+            return null;
+        }
+        Map<Integer, Boolean> ports = new HashMap<>();
+        for (String name : names) {
+            Matcher parts = OF_INSTANCE.matcher(name);
+            if (parts.matches() && !isFree(name) && Files.isReadable(folder.resolve(name))) {
+                ports.merge(Integer.valueOf(parts.group(2)), parts.group(1).equals(clusterDigits), Boolean::logicalOr);
+            }
+        }
+        return ports;
     }
 
     /** Deletes the files of proven deaths that the cluster's new record does not name, because no takeover needs them. */

@@ -56,6 +56,10 @@ final class SqlFailure {
         return state(failure).equals("42P10");
     }
 
+    static boolean isUnknown(SQLException failure) {
+        return !isOfConnection(failure) && !isOfStatement(failure) && !isReadOnly(failure);
+    }
+
     /** Whether another connection would fare no better. */
     static boolean isOfStatement(SQLException failure) {
         return !isOfConnection(failure)

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.whatnot.client.Peers;
+import io.whatnot.core.embedded.RestorableStore;
 import io.whatnot.core.platform.Platform.Fate;
 import io.whatnot.core.platform.Platform.Identity;
 import io.whatnot.core.platform.Platform.RecordStore;
@@ -84,8 +85,8 @@ final class KubernetesPeersTest {
     }
 
     @Test
-    void thereIsAFenceOnlyOnRequestAndOtherOptionsKeepIt() {
-        assertThat(peers().fencedAfter()).isEmpty();
+    void thereIsAFenceByDefaultAndOtherOptionsKeepIt() {
+        assertThat(peers().fencedAfter()).contains(Duration.ofSeconds(20));
         assertThat(peers().fenceAfter(Duration.ofSeconds(30)).port(7600).fencedAfter())
                 .contains(Duration.ofSeconds(30));
         assertThatThrownBy(() -> peers().fenceAfter(Duration.ofSeconds(1)))
@@ -163,29 +164,15 @@ final class KubernetesPeersTest {
     // ---- proofs
 
     @Test
-    void aPodThatIsGoneOrReplacedProvesTheEnd() throws IOException {
+    void aPodThatIsGoneOrReplacedProvesNothing() throws IOException {
         Identity other = other(ONE_CONTAINER, running(20));
         assertThat(peers().fateOf(other).hasEnded()).isFalse();
-        assertThat(peers().fateOf(other).reason()).contains("other is Running").doesNotContain("delete");
-        assertThat(peers().remedyFor(other)).contains("switched off", "kubectl delete node machine-1");
-        list(100);
-        show("other", "uid-next", ONE_CONTAINER, "Running", running(20));
-        assertThat(peers().fateOf(other)).isEqualTo(Fate.ended("its pod other is gone, and a new pod has that name"));
+        assertThat(peers().fateOf(other).reason()).contains("other is Running");
+        Fate unknown = Fate.unknown("its pod other is gone, but the process may still run");
+        show("other", "uid-next", ONE_CONTAINER, "Running", running(90));
+        assertThat(peers().fateOf(other)).isEqualTo(unknown);
         api.forget("GET pods/other");
-        assertThat(peers().fateOf(other)).isEqualTo(Fate.ended("its pod other is gone"));
-    }
-
-    @Test
-    void aStaleAbsenceProvesNothing() throws IOException {
-        Identity other = other(ONE_CONTAINER, running(20));
-        api.forget("GET pods/other");
-        list(49);
-        assertThatIOException().isThrownBy(() -> peers().fateOf(other)).withMessageContaining("is stale");
-        assertThat(api.last().query()).contains("resourceVersion=50", "NotOlderThan");
-        list(100, "{'metadata': {'uid': 'uid-other'}}");
-        assertThatIOException().isThrownBy(() -> peers().fateOf(other)).withMessageContaining("is stale");
-        api.fail("GET pods", 504, "Timeout", "Timeout: Too large resource version: 50, current: 49");
-        assertThatIOException().isThrownBy(() -> peers().fateOf(other)).withMessageContaining("is stale");
+        assertThat(peers().fateOf(other)).isEqualTo(unknown);
     }
 
     @Test
@@ -206,18 +193,18 @@ final class KubernetesPeersTest {
     @Test
     void anInstanceInTheWrongPlaceProvesNothing() throws IOException {
         Identity other = other(ONE_CONTAINER, running(20));
-        api.forget("GET pods/other");
-        list(100);
+        show("other", "uid-other", ONE_CONTAINER, "Running", running(90));
+        assertThat(peers().fateOf(other).hasEnded()).isTrue();
         assertThat(peers().namespace("test").fateOf(other).hasEnded()).isFalse();
         assertThat(peers().fateOf(Identity.UNKNOWN).hasEnded()).isFalse();
-        api.forget("GET pods/me");
-        assertThatIOException().isThrownBy(() -> peers().fateOf(other)).withMessageContaining("no pod me");
     }
 
     @Test
     void aFailedPodHasEndedWhenItsContainersHave() throws IOException {
         Identity other = other(ONE_CONTAINER, running(20));
         show("other", "uid-other", ONE_CONTAINER, "Failed", running(20));
+        assertThat(peers().fateOf(other).hasEnded()).isFalse();
+        show("other", "uid-other", ONE_CONTAINER, "Failed", "'state': {'waiting': {}}");
         assertThat(peers().fateOf(other).hasEnded()).isFalse();
         show("other", "uid-other", ONE_CONTAINER, "Failed", "'state': {'terminated': {'finishedAt': null}}");
         assertThat(peers().fateOf(other).hasEnded()).isTrue();
@@ -345,18 +332,13 @@ final class KubernetesPeersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"'whatnot.io/uid': 'of-the-backup',", "'whatnot.io/previous-version': '60',"})
-    void theVersionsInARestoredRecordAreNotCompared(String annotation) throws IOException {
-        Identity other = other(ONE_CONTAINER, running(20));
-        api.forget("GET pods/other");
-        list(9);
-        Peers peers = peers();
+    void aRestoredRecordIsNotIntact(String annotation) throws IOException {
+        RestorableStore record = (RestorableStore) record();
         showLease("", "'whatnot.io/uid': 'u', 'whatnot.io/previous-version': '6',");
-        peers.recordOf("shop").orElseThrow().read();
-        assertThatIOException().isThrownBy(() -> peers.fateOf(other)).withMessageContaining("is stale");
+        assertThat(record.inspect().isIntact()).isTrue();
 
         showLease("", annotation);
-        peers.recordOf("shop").orElseThrow().read();
-        assertThat(peers.fateOf(other).hasEnded()).isTrue();
+        assertThat(record.inspect().isIntact()).isFalse();
     }
 
     @Test

@@ -22,6 +22,16 @@ public interface RecordKeeper {
      */
     CompletableFuture<Boolean> keepRevision(long revision);
 
+    /** For how long a leader may serve after it has renewed the record; 0 if there is no such fence. */
+    default long fenceMillis() {
+        return 0;
+    }
+
+    /** With a fence: when it closes, unless the record is renewed. Negative if it has closed. */
+    default long fenceLeftMillis() {
+        return 0;
+    }
+
     /** Whether this session may be opened now. If not, the record says that no such session exists, and is being corrected. */
     default boolean admits(ReplicatedLog.SessionKey session) {
         return true;

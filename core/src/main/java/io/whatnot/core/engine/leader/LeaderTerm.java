@@ -68,11 +68,11 @@ public final class LeaderTerm {
         clock.start(Math.max(1, node.state().timeMillis()));
         caches = new CacheHub(node.caches(), loop, node.state().timeMillis(), clock::now, proposer::tick);
         levels.start();
+        ttlSharing.start();
         isServing = true;
         ticker.start();
         new AccessBeginner(node, loop, proposer).start();
         memory.start();
-        ttlSharing.start();
         waits.start();
         listener.serves();
     }
@@ -127,6 +127,11 @@ public final class LeaderTerm {
     /** The cluster time. It proves something only if this node still leads in this term afterwards. */
     public long timeMillis() {
         return clock.now();
+    }
+
+    /** The same for an answer to a client, which may be later; see {@link FencedPromises}. */
+    public long timeForClients() {
+        return ttlSharing.shown(clock.now());
     }
 
     /** Refuses a client's request, or appends it to the log. */

@@ -16,6 +16,7 @@ import io.whatnot.core.state.rules.TtlBounds;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes sure that the leader promises a client no more time than a recovery would wait. It asks the members what they
@@ -39,6 +40,10 @@ final class TtlSharing {
     private final Proposer proposer;
     private final TermLoop loop;
     private final Set<Held> held = new LinkedHashSet<>();
+
+    /** Null without a fence. */
+    private final @Nullable FencedPromises fenced;
+
     private boolean isAsking;
 
     TtlSharing(NodeParts node, TermLoop loop, Proposer proposer) {
@@ -48,9 +53,15 @@ final class TtlSharing {
         this.recordedTtl = new RecordedTtl(machine, loop);
         this.proposer = proposer;
         this.loop = loop;
+        RecordKeeper keeper = log.recordKeeper();
+        this.fenced = keeper == null || keeper.fenceMillis() == 0 ? null : new FencedPromises(keeper);
     }
 
+    /** Call before the leader answers anybody. */
     void start() {
+        if (fenced != null) {
+            fenced.begin(machine.state().timeMillis(), TtlBounds.certainMillis(machine.state()));
+        }
         loop.scheduleStep(CHECK_MILLIS, this::check);
     }
 
@@ -70,7 +81,19 @@ final class TtlSharing {
         if (command instanceof KeyCommand.Grant || command instanceof KeyCommand.KeepAlive) {
             return answer -> storedTtl.whenStored(() -> sink.answer(answer));
         }
-        return command instanceof SessionCommand session ? guardSession(session, sink) : sink;
+        if (command instanceof SessionCommand session) {
+            return guardSession(session, sink);
+        }
+        return fenced == null ? sink : answer -> sink.answer(shown(answer));
+    }
+
+    /** See {@link FencedPromises#shown(long)}. */
+    long shown(long timeMillis) {
+        return fenced == null ? timeMillis : fenced.shown(timeMillis);
+    }
+
+    private Answer shown(Answer answer) {
+        return fenced == null ? answer : fenced.shown(answer);
     }
 
     private Answer.Sink guardSession(SessionCommand command, Answer.Sink sink) {
@@ -84,16 +107,17 @@ final class TtlSharing {
                 Runnable send = () -> sink.answer(limited(answer, opened.deadlineMillis()));
                 storedTtl.whenStored(() -> whenShared(new Held(open.ttlMillis(), send)));
             } else {
-                sink.answer(answer);
+                sink.answer(shown(answer));
             }
         };
     }
 
     private Answer limited(Answer answer, long deadlineMillis) {
         long certain = TtlBounds.certainMillis(machine.state());
-        return deadlineMillis - answer.timeMillis() > certain
+        Answer limited = deadlineMillis - answer.timeMillis() > certain
                 ? answer.certainUntil(answer.timeMillis() + certain)
                 : answer;
+        return fenced == null ? limited : fenced.promising(limited, deadlineMillis);
     }
 
     private void whenShared(Held answer) {

@@ -113,7 +113,7 @@ public final class Reader {
         LeaderTerm term = leadership.serving();
         LinearizableRead read = term == null
                 ? new LinearizableRead(reading, 0, 0, sink)
-                : new LinearizableRead(reading, term.number(), term.timeMillis(), sink);
+                : new LinearizableRead(reading, term.number(), term.timeForClients(), sink);
         boolean first;
         synchronized (this) {
             if (gathered.size() >= WAITING_MAX) {

@@ -12,6 +12,7 @@ import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Epochs;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Secret;
@@ -189,6 +190,36 @@ class ElasticLeaderTest {
         assertThat(engine.state().epoch()).isEqualTo(9_000);
     }
 
+    @Test
+    void noSessionIsCertainBeyondTheFence() {
+        record.fenceLeftMillis = 19_000;
+        lead(1, 0, FIRST);
+        long call = open(10_000);
+        assertThat(answerTo(call).orElseThrow().getCertainUntil()).isZero();
+
+        pass(8_000);
+        record.fenceLeftMillis = 9_000;
+        V1.Answer answer =
+                answerTo(send(sessionOf(call), new SessionCommand.Heartbeat())).orElseThrow();
+
+        assertThat(answer.getCertainUntil()).isEqualTo(8_001 + 9_000);
+    }
+
+    @Test
+    void afterAnElectionNoAnswerExtendsAnOldPromiseBeyondTheFence() {
+        record.fenceLeftMillis = 19_000;
+        lead(1, 0, FIRST);
+        V1.Answer opened = answerTo(open(10_000)).orElseThrow();
+        long deadline = opened.getResult().getOpened().getDeadline();
+        engine.following(null);
+
+        record.fenceLeftMillis = 3_000;
+        lead(2, 0, FIRST);
+        long call = send(opened.getResult().getOpened().getSession(), new LeaseCommand.Release(1));
+
+        assertThat(answerTo(call).orElseThrow().getTime()).isGreaterThanOrEqualTo(deadline - 3_000);
+    }
+
     private void lead(long term, long recoveryMillis, long firstRevision) {
         engine.leading(term, new Reforming(recoveryMillis, firstRevision));
         log.commitAll();
@@ -207,7 +238,13 @@ class ElasticLeaderTest {
 
     private long send(long session, Command command) {
         calls++;
-        Request request = new Request(session, session == 0 ? 0 : calls, 0, List.of(), "", command);
+        Request request = new Request(
+                session,
+                session == 0 || command instanceof SessionCommand.Heartbeat ? 0 : calls,
+                0,
+                List.of(),
+                "",
+                command);
         client.frame(V1.ControlFrame.newBuilder()
                 .addCalls(V1.Call.newBuilder().setId(calls).setRequest(RequestCodec.encode(request)))
                 .build());
@@ -229,6 +266,9 @@ class ElasticLeaderTest {
     /** Notes what it is to keep, and answers when told. */
     private static final class ScriptedRecord implements RecordKeeper {
         final List<Long> ttls = new ArrayList<>();
+        /** 0 for no fence. */
+        long fenceLeftMillis;
+
         final List<Long> revisions = new ArrayList<>();
         private final Deque<CompletableFuture<Boolean>> writes = new ArrayDeque<>();
 
@@ -242,6 +282,16 @@ class ElasticLeaderTest {
         public CompletableFuture<Boolean> keepRevision(long revision) {
             revisions.add(revision);
             return write();
+        }
+
+        @Override
+        public long fenceMillis() {
+            return fenceLeftMillis == 0 ? 0 : 20_000;
+        }
+
+        @Override
+        public long fenceLeftMillis() {
+            return fenceLeftMillis;
         }
 
         private CompletableFuture<Boolean> write() {

@@ -122,13 +122,18 @@ public final class Instance implements AutoCloseable {
 
     /** An interrupt does not end the wait, because the cluster may depend on this instance's vote. */
     private void await(Supplier<CompletableFuture<Boolean>> onLoop, long millis) {
-        try {
-            Uninterruptibles.getUninterruptibly(
-                    CompletableFuture.supplyAsync(onLoop, loop).thenCompose(Function.identity()),
-                    millis,
-                    TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("this instance could not leave its cluster in order", e);
+        CompletableFuture<Boolean> left =
+                CompletableFuture.supplyAsync(onLoop, loop).thenCompose(Function.identity());
+        for (long patience = millis; ; patience = STOP_MILLIS) {
+            try {
+                Uninterruptibles.getUninterruptibly(left, patience, TimeUnit.MILLISECONDS);
+                return;
+            } catch (ExecutionException | TimeoutException e) {
+                if (left.isCompletedExceptionally() || !participant.staysLonger()) {
+                    LOG.warn("this instance could not leave its cluster in order", e);
+                    return;
+                }
+            }
         }
     }
 }

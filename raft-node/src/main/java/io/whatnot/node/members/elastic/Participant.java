@@ -70,7 +70,7 @@ final class Participant {
     private volatile long leaveMillis;
 
     private @Nullable Steward steward;
-    private @Nullable Departure departure;
+    private volatile @Nullable Departure departure;
     private boolean isClosed;
 
     /** @param leaveMillis 0 to follow the platform */
@@ -118,6 +118,7 @@ final class Participant {
                     deaths.heard(answer.report());
                     vitals.heard(answer);
                     probe.heard(answer);
+                    others.directory().ifPresent(directory -> directory.heard(answer));
                 },
                 () -> {
                     vitals.publish();
@@ -163,6 +164,12 @@ final class Participant {
     /** For any thread. */
     long leaveMillis() {
         return leaveMillis;
+    }
+
+    /** See {@link Departure#isExtended}. */
+    boolean staysLonger() {
+        Departure way = departure;
+        return way != null && way.isExtended();
     }
 
     private void identify(long begunAt) {
@@ -311,6 +318,16 @@ final class Participant {
                 self.keepRevision(revision);
                 return leader.recorder().keepTopRevision();
             });
+        }
+
+        @Override
+        public long fenceMillis() {
+            return self.fence().millis();
+        }
+
+        @Override
+        public long fenceLeftMillis() {
+            return self.fence().leftMillis();
         }
 
         @Override

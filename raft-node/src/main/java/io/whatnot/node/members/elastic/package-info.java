@@ -37,7 +37,9 @@
  *
  * <p>With a fence, each successful write of the record moves the instance's {@code Fence}, and followers learn of it in
  * their check-ins. The {@code Proposer} and each read index ask it after a request has arrived, and the cluster's clock
- * stands still while it is closed. The record names each voter's time, and a takeover waits for the longest.
+ * stands still while it is closed. No client is promised time beyond it ({@code FencedPromises}), so no recovery follows it.
+ * A record counts only if its store proves that it has lost no later one; otherwise takers and leaders wait for the fence.
+ * The record names each voter's time, and a takeover waits for the longest.
  * {@code Peers.jdbc} is a {@code Directory}: instances enter themselves when they search, and the leader's
  * {@code Sweeper} removes the silent ones. So no instance has to renew its row. A searching instance writes a nonce
  * ({@code DirectoryView}), and ignores each cluster that does not find it ({@code NonceChecks}).

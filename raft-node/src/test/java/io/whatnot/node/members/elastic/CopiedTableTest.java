@@ -26,7 +26,7 @@ final class CopiedTableTest {
     }
 
     @Test
-    void aCopyBeginsItsOwnClusterWithANewSecret() {
+    void aCopyBeginsItsOwnCluster() {
         List<SimulatedInstance> staging = startOnCopy(3);
         world.pass(5_000);
         assertThat(staging.get(0).waitsFor()).contains("uses another database");
@@ -35,7 +35,6 @@ final class CopiedTableTest {
         assertProductionIsUntouched();
         assertThat(staging).allMatch(SimulatedInstance::isReady);
         assertThat(world.table.store.record().generation().clusterId()).isNotEqualTo(before.clusterId());
-        assertThat(world.table.newSecrets).isOne();
         assertThat(world.table.rows)
                 .containsOnlyKeys(staging.stream().map(it -> it.endpoint).toList());
     }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters with a fence. The {@link World} fails a test if a generation serves after a newer one has. */
@@ -37,11 +38,11 @@ class FenceTest {
     }
 
     @Test
-    void theFirstInstanceWaitsForTwoRenewalsAndTheNextAfterAnOrderlyEndForNothing() {
+    void theFirstInstanceWaitsForTheFenceAndTheNextAfterAnOrderlyEndForNothing() {
         World world = World.ofDatabase(1);
         world.hasHolders = false;
         SimulatedInstance first = world.start();
-        assertThat(world.settle()).isBetween(8_000L, 9_000L);
+        assertThat(world.settle()).isBetween(20_000L, 22_000L);
         first.stop();
         world.passUntil(() -> first.hasEnded);
 
@@ -51,16 +52,15 @@ class FenceTest {
     }
 
     @Test
-    void afterTheCrashOfAllLocksWorkWithin45Seconds() {
+    void afterTheCrashOfAllLocksWorkRightAfterTheFence() {
         World world = with(5);
         world.running().forEach(SimulatedInstance::kill);
         SimulatedInstance next = world.start();
         long millis = world.passUntil(() -> next.waitsFor().contains("goes on by itself"));
 
         millis += world.settle();
-        assertThat(millis).isGreaterThan(20_000);
-        assertThat(millis + world.generation().recoveryMillis()).isLessThan(42_000);
-        assertThat(world.generation().recoveryMillis()).isEqualTo(TtlBounds.USUAL_MILLIS);
+        assertThat(millis).isBetween(20_000L, 22_000L);
+        assertThat(world.generation().recoveryMillis()).isZero();
     }
 
     @Test
@@ -285,7 +285,7 @@ class FenceTest {
     }
 
     @Test
-    void withoutARecordAListedInstanceThatIsSilentCostsTheFenceAndARecovery() {
+    void withoutARecordAListedInstanceThatIsSilentCostsTheFence() {
         World world = with(1);
         world.running().forEach(it -> it.reachesPlatform = false);
         world.store.set(null);
@@ -293,7 +293,6 @@ class FenceTest {
         stranger.side = 1;
 
         assertThat(world.passUntil(stranger.seat::serves)).isGreaterThan(20_000);
-        assertThat(world.store.record().generation().recoveryMillis()).isEqualTo(TtlBounds.USUAL_MILLIS);
     }
 
     @Test
@@ -352,37 +351,47 @@ class FenceTest {
         assertThat(world.leader().orElseThrow().seat.status().term()).isEqualTo(term);
     }
 
-    @Test
-    void aThirdVoterThatIsNotReplacedIsRemovedSoThatAFurtherCrashLosesNothing() {
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aSecondCrashOfThreeTenSecondsAfterTheFirstLosesNothing(boolean firstLeads, boolean secondLeads) {
         World world = with(3);
-        aFollower(world).kill();
-        world.pass(35_000);
         long epoch = world.generation().firstRevision();
-        world.leader().orElseThrow().kill();
+        (firstLeads ? world.leader().orElseThrow() : aFollower(world)).kill();
+        world.pass(10_000);
 
-        assertThat(world.settle()).isLessThan(6_000);
+        (secondLeads ? world.leader().orElseThrow() : aFollower(world)).kill();
+
+        assertThat(world.settle()).isLessThan(5_000);
         assertThat(world.generation().firstRevision()).isEqualTo(epoch);
     }
 
-    /** If only rows are rolled back, nothing tells the newcomer that the record is old, so both serve until the next renewal. */
+    /** A client may still count on what was promised under the longer fence. */
     @Test
-    void theClusterWithDataWinsIfARestoredRecordLetsANewcomerBeginTheSameGeneration() {
+    void aRecoveryFollowsTheFenceForAWhileAfterThatHasChanged() {
         World world = with(1);
-        world.hasHolders = false;
-        world.running().forEach(SimulatedInstance::stop);
-        world.pass(5_000);
-        String dump = world.store.record().text();
-        world.settledWith(1).pass(5_000);
-        Generation before = world.generation();
-
-        world.lies = true;
-        world.table.empty();
-        world.store.set(dump);
-        SimulatedInstance newcomer = world.start();
-        world.passUntil(newcomer.seat::serves);
-        assertThat(world.passUntil(() -> !newcomer.seat.serves())).isLessThan(9_000);
+        SimulatedInstance old = world.leader().orElseThrow();
+        assertThat(world.store.record().fencesClients()).isTrue();
+        world.fence = Duration.ofSeconds(5);
+        world.start();
         world.settle();
-        assertThat(world.generation()).isEqualTo(before);
+        old.stop();
+        world.settle();
+
+        assertThat(world.store.record().fencesClients()).isFalse();
+        world.pass(25_000);
+        assertThat(world.store.record().fencesClients()).isTrue();
+    }
+
+    @Test
+    void aRecoveryFollowsTheFenceOfRelease06() {
+        World world = with(3);
+        world.running().forEach(SimulatedInstance::kill);
+        world.pass(1_000);
+        world.store.set(world.store.record().text().replaceAll(" *fences_clients.*\n", ""));
+
+        world.settledWith(1);
+
+        assertThat(world.generation().recoveryMillis()).isEqualTo(TtlBounds.USUAL_MILLIS);
     }
 
     @Test

@@ -145,6 +145,39 @@ class LeavingTest {
     }
 
     @Test
+    void theLastCopyStaysBeyondItsTimeWhileASuccessorIsGettingIt() {
+        World world = World.ofDatabase(1).settledWith(1);
+        SimulatedInstance old = world.leader().orElseThrow();
+        world.writesPerRound = 100;
+        world.pass(10_000);
+        world.writesPerRound = 1;
+        world.start().entriesPerRound = 20;
+        world.pass(500);
+
+        old.stop();
+
+        assertThat(world.passUntil(() -> old.hasEnded)).isGreaterThan(40_000);
+        world.settle();
+        assertThat(world.losses).isZero();
+    }
+
+    @Test
+    void itEndsSoonWhenThatSuccessorDies() {
+        World world = World.ofDatabase(1).settledWith(1);
+        SimulatedInstance old = world.leader().orElseThrow();
+        SimulatedInstance next = world.start();
+        next.entriesPerRound = 0;
+        world.pass(500);
+        old.stop();
+        world.pass(30_000);
+        assertThat(old.hasEnded).isFalse();
+
+        next.kill();
+
+        assertThat(world.passUntil(() -> old.hasEnded)).isLessThan(16_000);
+    }
+
+    @Test
     void aGracePeriodOfOneSecondLosesNoWriteIfASuccessorIsReady() {
         World world = withGrace(World.Kind.RECORD, 1, 3, 1);
         List<SimulatedInstance> old = world.running().toList();

@@ -83,6 +83,7 @@ final class OutsiderTest {
         endService(false);
         world.passUntil(laptop::isReady);
         world.hasElements = true;
+        world.passUntil(world::isServing);
         Generation its = world.generation();
         SimulatedInstance late = world.start();
         world.pass(100_000);

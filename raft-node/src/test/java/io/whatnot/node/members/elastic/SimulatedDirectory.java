@@ -2,6 +2,7 @@ package io.whatnot.node.members.elastic;
 
 import com.google.common.collect.Maps;
 import io.whatnot.core.embedded.Directory;
+import io.whatnot.core.embedded.RestorableStore;
 import io.whatnot.core.wire.CurrentSecret;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,11 +31,7 @@ record SimulatedDirectory(SimulatedInstance instance, SimulatedTable table) impl
         instance.requirePlatform();
         Entry entry = new Entry(++table.writes, 0, isOutsider);
         boolean wasMissing = table.rows.put(instance.endpoint, new SimulatedTable.Row(nonce, entry)) == null;
-        return new Listing(
-                new TreeMap<>(Maps.transformValues(table.rows, SimulatedTable.Row::entry)),
-                table.store.version(),
-                wasMissing,
-                table.incarnation);
+        return new Listing(new TreeMap<>(Maps.transformValues(table.rows, SimulatedTable.Row::entry)), wasMissing);
     }
 
     @Override
@@ -42,16 +39,6 @@ record SimulatedDirectory(SimulatedInstance instance, SimulatedTable table) impl
         instance.requirePlatform();
         SimulatedTable.Row row = table.rows.get(endpoint);
         return row != null && row.nonce() == nonce;
-    }
-
-    @Override
-    public boolean alwaysAwaitsFence() {
-        return instance.alwaysAwaitsFence;
-    }
-
-    @Override
-    public void discardSecret() {
-        table.newSecrets++;
     }
 
     @Override
@@ -72,7 +59,29 @@ record SimulatedDirectory(SimulatedInstance instance, SimulatedTable table) impl
 
     @Override
     public Optional<RecordStore> recordOf(String cluster) {
-        return Optional.of(table.store.seenBy(instance));
+        RecordStore rows = table.store.seenBy(instance);
+        return Optional.of(new RestorableStore() {
+            private String incarnation = "";
+
+            @Override
+            public Reading inspect() throws IOException {
+                Version found = rows.read().orElse(null);
+                incarnation = table.incarnation;
+                String stamp = "# " + incarnation;
+                boolean isIntact = found != null && found.text().endsWith(stamp) && !table.store.isLoaded(found);
+                return new Reading(found, incarnation, isIntact, null);
+            }
+
+            @Override
+            public boolean create(String text) throws IOException {
+                return rows.create(text + "# " + incarnation);
+            }
+
+            @Override
+            public boolean replace(Version read, String text) throws IOException {
+                return rows.replace(read, text + "# " + incarnation);
+            }
+        });
     }
 
     @Override

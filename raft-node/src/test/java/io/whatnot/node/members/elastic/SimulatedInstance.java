@@ -36,8 +36,6 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     /** Its cluster is another, so the world does not check its commits. */
     final boolean isOnCopy;
 
-    final boolean alwaysAwaitsFence;
-
     private final PeerPorts peerPorts = new PeerPorts();
     private final String process;
     private final World world;
@@ -75,7 +73,6 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
         this.process = Long.toString(world.random.nextLong());
         Loop loop = new Loop(this, call -> schedule(world.random.nextInt(50), call), world::timeOfDay);
         this.fence = world.fence;
-        this.alwaysAwaitsFence = world.alwaysAwaitsFence;
         Platform platform = world.directory == null ? this : new SimulatedDirectory(this, world.table);
         this.isOnCopy = world.table != null && world.table.store != world.store;
         this.participant = new Participant(loop, "shop", endpoint, platform, this, levelMax, 0, world.random);

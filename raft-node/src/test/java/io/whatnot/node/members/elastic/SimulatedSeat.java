@@ -312,7 +312,7 @@ final class SimulatedSeat implements Seat {
                 members.stream().filter(member -> member.log.index == log.index).toList())) {
             committed = log;
             if (!isFenced() && !instance.isOnCopy) {
-                world.committed(log);
+                world.committed(log, owner);
             }
             finishChange();
         }

@@ -6,14 +6,17 @@ import io.whatnot.node.members.elastic.base.ClusterRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A record whose reads may be stale, and whose writes may take effect late, without an answer. */
 final class SimulatedStore {
     private final World world;
     private final List<Optional<Version>> history = new ArrayList<>(List.of(Optional.empty()));
+    private final Set<Version> written = new HashSet<>();
     boolean isFlaky;
 
     SimulatedStore(World world) {
@@ -34,6 +37,16 @@ final class SimulatedStore {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Whether no instance has written this version. */
+    boolean isLoaded(Version version) {
+        return !written.contains(version);
+    }
+
+    /** Loses all writes since the record had that {@link #version}. */
+    void goBackTo(long version) {
+        history.add(history.get((int) Math.max(0, version - 1)));
     }
 
     void set(@Nullable String text) {
@@ -74,6 +87,7 @@ final class SimulatedStore {
         boolean isExpected = current().equals(expected);
         if (isExpected) {
             set(text);
+            written.add(current().orElseThrow());
         }
         return isExpected;
     }

@@ -11,7 +11,6 @@ final class SimulatedTable {
     final Map<String, Row> rows = new TreeMap<>();
     final SimulatedStore store;
     long writes;
-    int newSecrets;
     String incarnation = "first";
 
     SimulatedTable(SimulatedStore store) {
@@ -24,6 +23,13 @@ final class SimulatedTable {
         copy.writes = writes;
         copy.store.set(store.record().text());
         return copy;
+    }
+
+    /** A standby is promoted that has the record only up to this {@link SimulatedStore#version}, and no instance. */
+    void failOver(long version) {
+        rows.clear();
+        store.goBackTo(version);
+        incarnation += "'";
     }
 
     void empty() {

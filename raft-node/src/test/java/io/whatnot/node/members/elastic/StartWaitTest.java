@@ -2,8 +2,6 @@ package io.whatnot.node.members.elastic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.state.rules.TtlBounds;
-import io.whatnot.node.members.elastic.seat.Generation;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +9,6 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long a new instance waits, and whether it knows that. */
 final class StartWaitTest {
@@ -36,7 +33,9 @@ final class StartWaitTest {
     void afterACrashItKnowsTheEndOfTheRecordedFence(int seconds, boolean hasTable) {
         World world = hasTable ? World.ofDatabase(seconds) : new World(World.Kind.RECORD, seconds);
         world.fence = Duration.ofSeconds(seconds);
-        world.settledWith(3).pass(2_000);
+        world.start();
+        world.pass(seconds * 1_000L);
+        world.settledWith(2).pass(2_000);
         world.running().forEach(SimulatedInstance::kill);
         world.fence = Duration.ofSeconds(5);
         SimulatedInstance next = world.start();
@@ -51,14 +50,14 @@ final class StartWaitTest {
     }
 
     @Test
-    void aRestartedDatabaseAndTheFenceAreKnownOneAfterTheOther() {
+    void aRestartedDatabaseAddsNothingToTheFence() {
         World world = World.ofDatabase(1);
         world.fence = Duration.ofSeconds(75);
         world.settledWith(1).pass(5_000);
         world.running().forEach(SimulatedInstance::kill);
         world.table.incarnation = "restarted";
 
-        assertThat(awaitKnowingly(world, world.start())).isGreaterThan(75_000);
+        assertThat(awaitKnowingly(world, world.start())).isBetween(75_000L, 80_000L);
     }
 
     @Test
@@ -106,7 +105,7 @@ final class StartWaitTest {
         world.start();
         world.start().side = 1;
 
-        assertThat(logOf(() -> world.pass(20_000))).doesNotContain("Waiting for cluster");
+        assertThat(logOf(() -> world.pass(32_000))).doesNotContain("Waiting for cluster");
         assertThat(logOf(() -> world.pass(12_000))).contains("Waiting for cluster");
     }
 
@@ -120,82 +119,5 @@ final class StartWaitTest {
             System.setErr(usual);
         }
         return log.toString(StandardCharsets.UTF_8);
-    }
-
-    // ---- the option to always await the fence
-
-    private static World world(boolean alwaysAwaitsFence) {
-        World world = World.ofDatabase(1);
-        world.alwaysAwaitsFence = alwaysAwaitsFence;
-        world.lies = !alwaysAwaitsFence; // otherwise the world fails at the second holder
-        return world;
-    }
-
-    /** Whether the newcomer grants locks while the old leader serves, or while its clients count on their leases. */
-    private static boolean hasTwoHolders(World world, SimulatedInstance old, SimulatedInstance newcomer) {
-        long oldServedAt = world.now();
-        for (int round = 0; round < 600; round++) {
-            world.pass(World.ROUND_MILLIS);
-            if (old.seat.serves() && old.seat.owner.whyFenced().isEmpty()) {
-                oldServedAt = world.now();
-            }
-            if (newcomer.seat.serves()) {
-                long recoveryMillis = world.store.record().generation().recoveryMillis();
-                return world.now() + recoveryMillis < oldServedAt + TtlBounds.USUAL_MILLIS;
-            }
-        }
-        return false;
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLostRecordThatNoVoterRewritesGivesTwoHoldersOnlyWithoutIt(boolean alwaysAwaitsFence) {
-        World world = world(alwaysAwaitsFence).settledWith(1);
-        SimulatedInstance old = world.leader().orElseThrow();
-        old.reachesPlatform = false;
-        world.table.empty();
-        SimulatedInstance newcomer = world.start();
-
-        assertThat(hasTwoHolders(world, old, newcomer)).isEqualTo(!alwaysAwaitsFence);
-        assertThat(newcomer.seat.serves()).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-    void oldRowsInALiveTableGiveTwoHoldersOnlyWithoutIt(boolean alwaysAwaitsFence, boolean wasKilled) {
-        World world = world(alwaysAwaitsFence);
-        world.proves = true;
-        world.hasHolders = false;
-        world.settledWith(1).pass(5_000);
-        world.running().forEach(wasKilled ? SimulatedInstance::kill : SimulatedInstance::stop);
-        world.pass(5_000);
-        String dump = world.store.record().text();
-        world.settledWith(1).pass(5_000);
-        SimulatedInstance old = world.leader().orElseThrow();
-        long version = world.store.version();
-        world.passUntil(() -> world.store.version() != version);
-        world.table.empty();
-        world.store.set(dump);
-
-        assertThat(hasTwoHolders(world, old, world.start())).isEqualTo(!alwaysAwaitsFence);
-    }
-
-    @Test
-    void withItEachFirstInstanceAwaitsTheFenceAndARecoveryButNoOtherDoes() {
-        World world = world(true);
-        world.hasHolders = false;
-        for (int start = 0; start < 2; start++) {
-            world.running().forEach(SimulatedInstance::stop);
-            world.pass(5_000);
-            assertThat(awaitKnowingly(world, world.start())).isBetween(20_000L, 22_000L);
-            world.settle();
-            assertThat(world.generation().recoveryMillis()).isEqualTo(TtlBounds.USUAL_MILLIS);
-        }
-        Generation before = world.generation();
-        world.start();
-        assertThat(world.settle()).isLessThan(8_000);
-        world.leader().orElseThrow().kill();
-        assertThat(world.settle()).isLessThan(6_000);
-        assertThat(world.generation().firstRevision()).isEqualTo(before.firstRevision());
     }
 }

@@ -7,10 +7,12 @@ import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Secret;
+import io.whatnot.core.state.rules.TtlBounds;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.Membership;
+import io.whatnot.node.members.elastic.seat.Seat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,9 +74,6 @@ final class World {
     @Nullable
     Duration fence;
 
-    /** The option of the instances with a directory. */
-    boolean alwaysAwaitsFence;
-
     /** The list, if the instances keep it themselves; otherwise null. */
     Set<String> directory;
 
@@ -101,6 +100,10 @@ final class World {
     boolean isPlatformUp = true;
     boolean proves = true;
     boolean lies;
+
+    /** Whether the database loses records, so that an older generation may rightly follow a newer one. */
+    boolean goesBack;
+
     boolean elects = true;
 
     /** How often a leader has committed without all that was committed before. */
@@ -109,6 +112,9 @@ final class World {
     long longestStallMillis;
     private SimulatedSeat.Entry lastCommitted;
     private long committedAt;
+
+    /** Until then, a client may count on a lease. */
+    private long heldUntil;
 
     World(Kind kind, long seed) {
         this.kind = kind;
@@ -276,7 +282,7 @@ final class World {
         sessions.remove(session);
     }
 
-    void committed(SimulatedSeat.Entry entry) {
+    void committed(SimulatedSeat.Entry entry, Seat.Owner leader) {
         if (lastWrite != null && !entry.contains(lastWrite)) {
             lostWrites++;
             lastWrite = null;
@@ -289,7 +295,13 @@ final class World {
             }
         }
         SimulatedSeat.Entry last = lastCommitted;
-        if (last != null && !lies) {
+        if (last != null && goesBack) {
+            assertThat(entry.contains(last) || now() + entry.generation().recoveryMillis() >= heldUntil)
+                    .as(
+                            "%s grants locks at %d, and those of %s last until %d",
+                            entry.generation(), now(), last.generation(), heldUntil)
+                    .isTrue();
+        } else if (last != null && !lies) {
             assertThat(Generations.isNewer(last.generation(), entry.generation())
                             && (kind == Kind.RECORD
                                     || last.generation().clusterId()
@@ -298,7 +310,11 @@ final class World {
                     .isFalse();
             if (!entry.contains(last)) {
                 losses++;
-                assertThat(entry.generation().recoveryMillis()).isGreaterThanOrEqualTo(hasHolders ? 16_384 : 0);
+                assertThat(now() + entry.generation().recoveryMillis())
+                        .as(
+                                "the first lock of %s, which must follow the last one of %s",
+                                entry.generation(), last.generation())
+                        .isGreaterThanOrEqualTo(hasHolders ? heldUntil : 0);
                 if (last.generation().clusterId() == entry.generation().clusterId()) {
                     assertThat(Revision.epochOf(entry.generation().firstRevision()))
                             .as("a loss begins an epoch")
@@ -309,5 +325,7 @@ final class World {
         }
         lastCommitted = entry;
         committedAt = now();
+        long promised = leader.fenceMillis() == 0 ? Long.MAX_VALUE : leader.fenceLeftMillis();
+        heldUntil = !hasHolders ? 0 : Math.max(heldUntil, now() + Math.min(TtlBounds.USUAL_MILLIS, promised));
     }
 }

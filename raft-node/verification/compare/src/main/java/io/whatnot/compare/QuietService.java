@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Tls;
+import io.whatnot.core.wire.ClusterSecret;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -105,15 +106,29 @@ final class QuietService {
         return slowest;
     }
 
+    /** A key in the table, and the instances' certificates. Release 0.6 accepts only its row "secret", so that comes first. */
+    private String secret() throws SQLException {
+        try (Connection connection = QuietInstance.peersOf(system).getConnection();
+                Statement statement = connection.createStatement()) {
+            StringBuilder rows = new StringBuilder();
+            String cluster = "";
+            try (ResultSet row = statement.executeQuery(
+                    "select cluster_name, content from whatnot_peers where name = 'secret' or name like '%:%'")) {
+                while (row.next()) {
+                    cluster = row.getString(1);
+                    rows.append(row.getString(2));
+                }
+            }
+            ClusterSecret own = ClusterSecret.create(cluster);
+            statement.execute("insert into whatnot_peers values ('" + cluster + "', 'operator " + System.nanoTime()
+                    + "', 0, '" + own.certificate() + "')");
+            return rows + own.text();
+        }
+    }
+
     /** This process asks, because the question would open connections in an instance. */
     int leader() throws SQLException, InterruptedException {
-        String secret;
-        try (Connection connection = QuietInstance.peersOf(system).getConnection();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select content from whatnot_peers where name = 'secret'")) {
-            row.next();
-            secret = row.getString(1);
-        }
+        String secret = secret();
         Map<String, Integer> numbers = instances.keySet().stream()
                 .collect(Collectors.toMap(number -> QuietInstance.endpointOf(system, number), number -> number));
         try (NamespaceManager operator =

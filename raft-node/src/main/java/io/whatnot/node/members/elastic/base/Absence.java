@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param usesOtherTable whether it has looked for this instance there in vain
  */
 public record Absence(Reason reason, String text, @Nullable Report ignored, boolean usesOtherTable) {
-    public static Absence of(Throwable failure) {
-        return new Absence(StreamFailure.reasonOf(failure), Loop.reason(failure), null, false);
+    /** @param hasKeys whether the instances accept the keys in their table */
+    public static Absence of(Throwable failure, boolean hasKeys) {
+        Reason reason = StreamFailure.reasonOf(failure);
+        return new Absence(reason, Loop.reason(failure), null, hasKeys && reason == Reason.OWN_CERTIFICATE_REFUSED);
     }
 
     /** Whether an instance of this cluster may run there, and only be slow or cut off. */
@@ -22,7 +24,9 @@ public record Absence(Reason reason, String text, @Nullable Report ignored, bool
 
     /** Whether its certificate shows that an instance of this cluster runs there. */
     public boolean showsAnInstance() {
-        return reason == Reason.OTHER_SECRET || reason == Reason.OWN_CERTIFICATE_REFUSED;
+        return reason == Reason.OTHER_SECRET
+                || reason == Reason.OWN_CERTIFICATE_REFUSED
+                || reason == Reason.OWN_CERTIFICATE_UNCHECKED;
     }
 
     /** Whether a program runs there whose TLS does not fit. */

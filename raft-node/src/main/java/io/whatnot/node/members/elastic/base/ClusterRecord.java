@@ -16,7 +16,8 @@ import java.util.List;
  * @param topRevision the next epoch must begin above this revision
  * @param hasSoleHolder see {@link SoleHolder}
  * @param isProvisional whether its only voter is an {@linkplain ThisInstance#isOutsider outsider}
- * @param incarnation that of the directory in which it was written; empty if unknown
+ * @param fencesClients whether all clients have stopped counting on their leases when its fence closes
+ * @param isDoubted whether the store may have lost the record of another generation, whose fence may still be open
  */
 public record ClusterRecord(
         long serial,
@@ -28,7 +29,8 @@ public record ClusterRecord(
         List<MemberProcess> voters,
         boolean hasSoleHolder,
         boolean isProvisional,
-        String incarnation) {
+        boolean fencesClients,
+        boolean isDoubted) {
     private static final int FORMAT = 1;
 
     public ClusterRecord {
@@ -50,8 +52,21 @@ public record ClusterRecord(
                 : voters.stream().mapToLong(MemberProcess::fenceMillis).max().orElse(0);
     }
 
+    /** The time of the fence, if it is the same for all these voters, and they all apply it to their clients; otherwise 0. */
+    public static long fenceOfClients(List<MemberProcess> voters) {
+        long millis = voters.isEmpty() ? 0 : voters.get(0).fenceMillis();
+        return voters.stream().allMatch(voter -> voter.fencesClients() && voter.fenceMillis() == millis) ? millis : 0;
+    }
+
+    /** Whether it can only have been written before another record. */
+    public boolean isOlderThan(ClusterRecord other) {
+        return generation.isGroupOf(other.generation)
+                ? serial < other.serial
+                : Generations.isNewer(other.generation, generation);
+    }
+
     /** The record of a generation whose last voter has stopped. A write that is still on its way can't follow it. */
-    public ClusterRecord ended(boolean hasHolders) {
+    public ClusterRecord ended(boolean hasHolders, boolean isInDoubt) {
         return new ClusterRecord(
                 serial + 1,
                 service,
@@ -62,7 +77,8 @@ public record ClusterRecord(
                 List.of(),
                 false,
                 isProvisional,
-                incarnation);
+                !hasHolders,
+                isInDoubt);
     }
 
     public String text() {
@@ -77,7 +93,9 @@ public record ClusterRecord(
                         .setTopRevision(topRevision)
                         .setSoleHolder(hasSoleHolder)
                         .setProvisional(isProvisional)
-                        .setIncarnation(incarnation)
+                        .setIncarnation("unknown")
+                        .setFencesClients(fencesClients)
+                        .setDoubted(isDoubted)
                         .addAllVoters(voters.stream().map(Messages::of).toList()));
     }
 
@@ -96,7 +114,8 @@ public record ClusterRecord(
                         stored.getVotersList().stream().map(Messages::read).toList(),
                         stored.getSoleHolder(),
                         stored.getProvisional(),
-                        stored.getIncarnation());
+                        stored.getFencesClients(),
+                        stored.getDoubted());
             }
         } catch (TextFormat.ParseException | IllegalArgumentException e) {
             throw new IOException(

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this instance knows of its {@link Directory}, and whether another instance uses the same. A copy of a table has the secret and
+ * What this instance knows of its {@link Directory}, and whether another instance uses the same. A copy of a table may share the secret, and has
  * the addresses of the original. So an instance believes a cluster only when that has found a nonce which it has just written.
  */
 public final class DirectoryView {
@@ -26,7 +26,6 @@ public final class DirectoryView {
     private long nonce;
     private long writtenNonce;
 
-    private Directory.@Nullable Listing latest;
     private @Nullable Long listedSince;
 
     DirectoryView(Loop loop, ThisInstance self, Directory directory, InstanceCalls calls, RandomGenerator random) {
@@ -60,21 +59,10 @@ public final class DirectoryView {
 
     private void entered(long sent, Directory.Listing listing) {
         writtenNonce = sent;
-        latest = listing;
         if (listedSince == null || listing.wasMissing()) {
             listedSince = loop.now();
         }
         listing.entries().forEach((endpoint, entry) -> calls.peerPorts().set(endpoint, entry.peerPort()));
-    }
-
-    /** See {@link Directory#alwaysAwaitsFence}. */
-    public boolean alwaysAwaitsFence() {
-        return directory.alwaysAwaitsFence();
-    }
-
-    /** As of the latest listing; empty if unknown. */
-    public String incarnation() {
-        return latest == null ? "" : latest.incarnation();
     }
 
     /** For how long the directory has worked, and has kept this instance's entry. */
@@ -89,10 +77,24 @@ public final class DirectoryView {
         });
     }
 
-    /** Returns whether the directory keeps the secret. */
-    public boolean discardSecret() {
-        directory.discardSecret();
+    boolean hasKeys() {
         return directory.secret() != null;
+    }
+
+    /** See {@link Directory#keysHash}. */
+    public int keysHash() {
+        return directory.keysHash();
+    }
+
+    /**
+     * The leader has answered a check-in. An instance reads keys before it needs them, so that an election works without the
+     * directory: a member needs those of all instances, and the others those of the members.
+     */
+    public void heard(OtherInstances.Answer answer) {
+        directory.followKeys(
+                self.replica() == Report.Replica.NONE
+                        ? answer.report().status().membership().members().hashCode()
+                        : answer.keysHash());
     }
 
     Introduction introduction() {

@@ -1,6 +1,5 @@
 package io.whatnot.node.members.elastic.base;
 
-import io.whatnot.core.embedded.Directory;
 import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.platform.Platform;
@@ -10,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This instance's promise to serve as a leader only for a fixed time after a renewal of the record was sent. Each write of
- * the record is a renewal, also one by an earlier leader. {@code TakeoverRules} are the side of those who rely on the promise.
+ * the record is a renewal, also one by an earlier leader, unless {@code LostWrites} forbids it. {@code TakeoverRules} are the side of those who rely on the promise.
  */
 public final class Fence {
     private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
@@ -23,6 +22,7 @@ public final class Fence {
     private volatile long renewedAt;
     private volatile String obstacle = "";
     private long failedAt;
+    private volatile long rivalUntil;
 
     public Fence(Loop loop, Platform platform, boolean hasRecord) {
         this.loop = loop;
@@ -30,8 +30,9 @@ public final class Fence {
                 .map(FenceTime::checked)
                 .map(Duration::toMillis)
                 .orElse(0L);
-        this.renewalMillis = FenceTime.renewalMillis(millis, platform instanceof Directory);
+        this.renewalMillis = FenceTime.renewalMillis(millis);
         this.renewedAt = loop.longAgo();
+        this.rivalUntil = loop.longAgo();
         if (exists() && !hasRecord) {
             throw new IllegalArgumentException("a fence needs a record, but Peers.recordOf(...) is empty for "
                     + platform.service() + ". Implement recordOf, or remove fencedAfter");
@@ -57,8 +58,18 @@ public final class Fence {
         return loop.now() - renewedAt;
     }
 
-    public boolean isDue() {
-        return exists() && ageMillis() >= renewalMillis;
+    /** When it closes; negative if it has. For any thread. */
+    public long leftMillis() {
+        return millis - ageMillis();
+    }
+
+    public long renewalMillis() {
+        return renewalMillis;
+    }
+
+    /** The renewals of one generation do not count for another. */
+    void close() {
+        renewedAt = loop.longAgo();
     }
 
     /** Whether a leader whose last renewal has this age is in trouble. */
@@ -80,6 +91,16 @@ public final class Fence {
         renewed(askedAt - withDrift(ageMillis));
     }
 
+    /** The record is written, but the fence stays closed for this time, in which another generation may serve. */
+    public void awaitsRival(long doubtMillis) {
+        if (rivalUntil - loop.now() <= 0) {
+            LOG.info(
+                    "The cluster's record is back, but may have lost a takeover in a failover or a restore. The cluster goes on in {}.",
+                    ReadableDuration.ofMillis(doubtMillis));
+        }
+        rivalUntil = loop.now() + doubtMillis;
+    }
+
     public void failed(String why) {
         obstacle = why;
         failedAt = loop.now();
@@ -89,6 +110,12 @@ public final class Fence {
     public String whyClosed() {
         if (!exists() || ageMillis() < millis) {
             return "";
+        }
+        long doubtSeconds = (rivalUntil - loop.now() + 999) / 1_000;
+        if (doubtSeconds > 0) {
+            return "the cluster pauses for another " + doubtSeconds
+                    + " s, because a failover or a restore may have lost the"
+                    + " record of other instances that took over while it was cut off";
         }
         String why = obstacle;
         return "the cluster pauses until its leader can renew the cluster's record, which it must do every "

@@ -1,6 +1,7 @@
 package io.whatnot.node.members.elastic.base;
 
 import io.whatnot.core.model.Epochs;
+import io.whatnot.core.model.Revision;
 import io.whatnot.node.members.elastic.seat.Generation;
 import java.util.Comparator;
 
@@ -10,6 +11,9 @@ public final class Generations {
     public static final Comparator<Generation> ORDER = Comparator.comparingLong(Generation::firstRevision)
             .thenComparingLong(Generation::number)
             .thenComparingLong(Generation::clusterId);
+
+    /** Each takeover and each start uses one. */
+    private static final long LOST_EPOCHS = 10;
 
     private Generations() {}
 
@@ -24,6 +28,11 @@ public final class Generations {
      */
     public static long afterLoss(long topRevision, long timeOfDay) {
         return Math.max(Epochs.nextAfter(topRevision), Epochs.clockFloor(timeOfDay));
+    }
+
+    /** A revision above those of the generations that a store may have lost after it had recorded this one. */
+    public static long aboveLostEpochs(long topRevision) {
+        return Revision.startOf(Math.min(Revision.EPOCH_MAX, Revision.epochOf(topRevision) + LOST_EPOCHS));
     }
 
     /** The first revision of a new cluster. It uses up no epoch, so that the clock stays a floor for the next one. */

@@ -123,6 +123,7 @@ public final class Messages {
                 .setMachine(process.identity().machine())
                 .setZone(process.identity().zone())
                 .setFenceMillis(process.fenceMillis())
+                .setFencesClients(process.fencesClients())
                 .build();
     }
 
@@ -132,7 +133,8 @@ public final class Messages {
                 message.getProcess(),
                 new Platform.Identity(
                         message.getSandbox(), message.getEvidence(), message.getMachine(), message.getZone()),
-                message.getFenceMillis());
+                message.getFenceMillis(),
+                message.getFencesClients());
     }
 
     public static RaftGeneration of(Generation generation) {

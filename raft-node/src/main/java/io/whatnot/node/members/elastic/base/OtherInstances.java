@@ -88,7 +88,8 @@ public final class OtherInstances {
             OptionalLong renewalAgeMillis,
             String pause,
             boolean isUnlisted,
-            TableCheck tableCheck) {}
+            TableCheck tableCheck,
+            int keysHash) {}
 
     /** The answers of several instances, and why the rest gave none; both by endpoint. */
     public record Answers(Map<String, Answer> answers, Map<String, Absence> problems) {
@@ -206,7 +207,8 @@ public final class OtherInstances {
                 response.hasRenewalAgeMillis() ? OptionalLong.of(response.getRenewalAgeMillis()) : OptionalLong.empty(),
                 response.getPause(),
                 response.getUnlisted(),
-                response.getTableCheck());
+                response.getTableCheck(),
+                response.getKeysHash());
     }
 
     /**
@@ -275,12 +277,12 @@ public final class OtherInstances {
                 endpoint -> send(endpoint, request).thenAccept(answer -> all.answers.put(endpoint, answer)));
     }
 
-    private static CompletableFuture<Answers> whenAll(
+    private CompletableFuture<Answers> whenAll(
             Collection<String> endpoints, Answers all, Function<String, CompletableFuture<?>> call) {
         CompletableFuture<?>[] each = endpoints.stream()
                 .map(endpoint -> call.apply(endpoint).handle((done, failure) -> {
                     if (failure != null) {
-                        all.problems.put(endpoint, Absence.of(failure));
+                        all.problems.put(endpoint, Absence.of(failure, directory != null && directory.hasKeys()));
                     }
                     return endpoint;
                 }))

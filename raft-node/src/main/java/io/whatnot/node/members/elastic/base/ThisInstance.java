@@ -123,7 +123,7 @@ public final class ThisInstance {
 
     public MemberProcess process() {
         return new MemberProcess(
-                id, processId, Objects.requireNonNullElse(identity, Platform.Identity.UNKNOWN), fence.millis());
+                id, processId, Objects.requireNonNullElse(identity, Platform.Identity.UNKNOWN), fence.millis(), true);
     }
 
     public Fence fence() {
@@ -308,6 +308,9 @@ public final class ThisInstance {
             }
         }
         hasCompany();
+        if (generation == null || !generation.isGroupOf(its)) {
+            fence.close();
+        }
         generation = its;
         contact = leader.id();
         leaders = leader.status();
@@ -408,6 +411,7 @@ public final class ThisInstance {
         } else {
             soleHolder.ends();
         }
+        fence.close();
         generation = next;
         replica = Report.Replica.RUNNING;
         contact = null;

@@ -41,6 +41,8 @@ public final class Departure {
 
     private boolean hasSaidWhy;
     private boolean hasWarned;
+    private boolean isOverdue;
+    private volatile long extendedUntil;
 
     public Departure(
             Loop loop,
@@ -55,15 +57,16 @@ public final class Departure {
         this.records = records;
         this.steward = steward;
         this.time = time;
+        this.extendedUntil = loop.now();
         Duration age = others.listAge();
         this.listIsFreshAt =
                 loop.now() + (age.compareTo(Duration.ofMillis(time.millis())) < 0 ? age.toMillis() : time.millis());
     }
 
-    /** Completes when this instance has no data, or nobody can take it, or the time is over. */
+    /** Completes when this instance has no data, or nobody can take it, or the time is over and it has not the last copy. */
     public CompletableFuture<Boolean> await() {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
-        loop.after(Math.max(time.deadline() - loop.now(), LIST_MILLIS), () -> over.complete(false));
+        loop.after(Math.max(time.deadline() - loop.now(), LIST_MILLIS), () -> endUnlessLastCopy(over, loop.now()));
         check(over);
         return over.whenComplete((isInTime, failure) -> {
             if (self.replica() != Report.Replica.NONE && !hasWarned) {
@@ -71,6 +74,30 @@ public final class Departure {
                 LOG.warn(isLast() ? warningOfEnd() : warningOfDelay());
             }
         });
+    }
+
+    /** The last copy of the data stays for as long as a successor is getting it, and then has time for the hand-over. */
+    private void endUnlessLastCopy(CompletableFuture<Boolean> over, long endsAt) {
+        boolean isLastCopy = steward.get().filter(Steward::awaitsCopy).isPresent();
+        if (isLastCopy && !isOverdue) {
+            isOverdue = true;
+            LOG.warn(
+                    "The time for leaving is over, but this instance stays until a successor has its data: {}. {}",
+                    hindrances(),
+                    REMEDY);
+        }
+        long next = isLastCopy ? loop.now() + LeaveTime.SAFE_MILLIS : endsAt;
+        if (over.isDone() || loop.now() - next >= 0) {
+            over.complete(false);
+        } else {
+            extendedUntil = next + LeaveTime.SAFE_MILLIS;
+            loop.after(LIST_MILLIS, () -> endUnlessLastCopy(over, next));
+        }
+    }
+
+    /** Whether it has lately stayed beyond its time, because it has the last copy. For any thread. */
+    public boolean isExtended() {
+        return loop.now() - extendedUntil < 0;
     }
 
     private String warningOfEnd() {

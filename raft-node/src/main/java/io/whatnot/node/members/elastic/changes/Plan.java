@@ -36,7 +36,6 @@ public final class Plan {
     /** How long writes wait for a successor that has stopped checking in. On a starved machine it may only be slow. */
     private static final long SUCCESSOR_SILENT_MILLIS = 10_000;
 
-    private static final long THIRD_VOTER_MILLIS = 30_000;
     private static final long SLOW_LEARNER_MILLIS = 30_000;
     private static final String SHORT = "it is short of memory or disk, and another instance takes its copy";
 
@@ -143,17 +142,15 @@ public final class Plan {
     }
 
     /**
-     * One of three stays until it has a successor or is certainly gone, because it may come back. With a fence, a proof may
-     * never come, and the other two can outlive a further crash only without it.
+     * With a fence, one of three goes at once: of two voters, either can go on alone, but not while a silent third one counts.
+     * Otherwise it stays until it has a successor or is certainly gone, because it may come back.
      */
     private Optional<Step> removeSilentVoter() {
-        boolean canBeSpared = living.size() >= SAFE_VOTERS || staying.size() < living.size();
+        int enough = own.process().fenceMillis() != 0 ? SAFE_VOTERS - 1 : SAFE_VOTERS;
+        boolean canBeSpared = living.size() >= enough || staying.size() < living.size();
         return membership.voters().stream()
                 .filter(checkIns::isSilent)
-                .filter(voter -> canBeSpared
-                        || (own.process().fenceMillis() != 0 && checkIns.isSilentFor(THIRD_VOTER_MILLIS, voter))
-                        || checkIns.isGone(voter)
-                        || ended.contains(voter))
+                .filter(voter -> canBeSpared || checkIns.isGone(voter) || ended.contains(voter))
                 .sorted()
                 .findFirst()
                 .map(voter -> new Step(Kind.REMOVE_VOTER, voter, whyUseless(voter)));
@@ -235,6 +232,15 @@ public final class Plan {
                 .filter(entry -> awaitsSuccessor ? entry.mustGo() : isLeaving(entry.id()))
                 .min(Comparator.comparing(entry -> checkIns.isAlive(entry.id())))
                 .map(entry -> new Step(Kind.REMOVE_VOTER, entry.id(), whyUseless(entry.id())));
+    }
+
+    /** Whether no instance that stays has the data, while one is getting it. */
+    boolean awaitsCopy() {
+        List<CheckIns.Entry> successors = checkIns.all()
+                .filter(entry -> entry.wasHeardWithin(SUCCESSOR_SILENT_MILLIS) && !ended.contains(entry.id()))
+                .filter(entry -> !entry.report().isLeaving() && (entry.keepsData() || entry.isCalled()))
+                .toList();
+        return !successors.isEmpty() && successors.stream().noneMatch(CheckIns.Entry::isUpToDate);
     }
 
     /** Whether an instance that stays could become a voter soon. */

@@ -39,6 +39,8 @@ final class PlatformRecorder implements Recorder {
     private final @Nullable DirectoryView directory;
     private final Runnable changed;
     private final Trouble trouble;
+    private final LostWrites lostWrites;
+    private final ClientFence clientFence;
 
     /** Null until the leader has named its voters. */
     private @Nullable List<MemberProcess> wanted;
@@ -50,6 +52,10 @@ final class PlatformRecorder implements Recorder {
 
     private List<MemberProcess> seen = List.of();
     private List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
+
+    /** When the last write was sent that has succeeded. */
+    private long writtenAt;
+
     private boolean isDue;
     private boolean isBusy;
     private boolean isClosed;
@@ -69,6 +75,9 @@ final class PlatformRecorder implements Recorder {
         this.term = term;
         this.directory = directory;
         this.changed = changed;
+        this.lostWrites = new LostWrites(loop, self.fence(), generation);
+        this.clientFence = new ClientFence(loop);
+        this.writtenAt = loop.longAgo();
         this.trouble = new Trouble(
                 loop, problem -> LOG.warn("the cluster's record can't be written: {}. {}", problem, consequence()));
     }
@@ -78,7 +87,7 @@ final class PlatformRecorder implements Recorder {
         if (!fence.exists()) {
             return "The cluster works, but gets no new voters";
         }
-        long left = fence.millis() - fence.ageMillis();
+        long left = fence.leftMillis();
         return "The cluster pauses " + (left > 0 ? "in " + (left + 999) / 1_000 + " s, " : "")
                 + "until the record is back. It keeps its data";
     }
@@ -137,7 +146,11 @@ final class PlatformRecorder implements Recorder {
 
     @Override
     public void renewIfDue() {
-        if (!isBusy && (self.fence().isDue() || self.soleHolder().needsCorrection())) {
+        Fence fence = self.fence();
+        long age = lostWrites.doubtMillis() > 0 ? loop.now() - writtenAt : fence.ageMillis();
+        if (!isBusy
+                && ((fence.exists() && age >= fence.renewalMillis())
+                        || self.soleHolder().needsCorrection())) {
             isDue = true;
             visit();
         }
@@ -188,16 +201,24 @@ final class PlatformRecorder implements Recorder {
         if (!isDue && isOurs && Objects.requireNonNull(old).term() == term) {
             return CompletableFuture.completedFuture(true);
         }
-        ClusterRecord next = next(read);
+        lostWrites.saw(read);
+        ClusterRecord next = next(old, isOurs);
         List<CompletableFuture<Boolean>> covered = waiting;
         waiting = new ArrayList<>();
         isDue = false;
         certain = Set.copyOf(Sets.intersection(certain, idsOf(next.voters())));
         long sentAt = loop.now();
-        return records.replace(read, next).whenComplete((isWritten, failure) -> {
+        boolean isOpen = !self.fence().exists() || self.fence().leftMillis() > 0;
+        CompletableFuture<Boolean> written = records.replace(read, next).thenCompose(isWritten -> {
+            lostWrites.written(isWritten);
+            return isWritten && !isOpen && !next.isDoubted() && records.mayGoBack()
+                    ? confirm()
+                    : CompletableFuture.completedFuture(isWritten);
+        });
+        return written.whenComplete((isWritten, failure) -> {
             boolean isKept = failure == null && isWritten && !isClosed;
             if (isKept) {
-                self.fence().renewed(sentAt);
+                renew(sentAt, isOpen || (!next.isDoubted() && lostWrites.doubtMillis() == 0));
                 self.soleHolder().recorded(next.hasSoleHolder());
                 certain = idsOf(next.voters());
                 seen = next.voters();
@@ -206,6 +227,23 @@ final class PlatformRecorder implements Recorder {
             }
             covered.forEach(each -> each.complete(isKept));
         });
+    }
+
+    /** The store may have failed over between the read and the write. Only another read shows that. */
+    private CompletableFuture<Boolean> confirm() {
+        return records.read().thenApply(read -> {
+            lostWrites.saw(read);
+            return true;
+        });
+    }
+
+    private void renew(long sentAt, boolean counts) {
+        writtenAt = sentAt;
+        if (counts) {
+            self.fence().renewed(sentAt);
+        } else {
+            self.fence().awaitsRival(lostWrites.doubtMillis());
+        }
     }
 
     private boolean isOutranked(ClusterRecord record) {
@@ -229,25 +267,25 @@ final class PlatformRecorder implements Recorder {
         return true;
     }
 
-    private ClusterRecord next(Records.Read read) {
-        ClusterRecord old = read.record();
+    private ClusterRecord next(@Nullable ClusterRecord old, boolean isOurs) {
         long ttl = wantedTtlMillis != 0
                 ? wantedTtlMillis
                 : Math.max(TtlBounds.USUAL_MILLIS, old == null ? 0 : old.ttlMillis());
+        List<MemberProcess> voters = Objects.requireNonNull(wanted).stream()
+                .map(voter -> voter.isKnown() ? voter : processOf(voter.id()).orElse(voter))
+                .toList();
         return new ClusterRecord(
-                read.nextSerial(),
+                records.nextSerial(),
                 self.service(),
                 generation,
                 term,
                 ttl,
                 Math.max(self.topRevision(), old == null ? 0 : old.topRevision()),
-                Objects.requireNonNull(wanted).stream()
-                        .map(voter ->
-                                voter.isKnown() ? voter : processOf(voter.id()).orElse(voter))
-                        .toList(),
-                directory != null && wanted.size() == 1 && self.soleHolder().claim(),
+                voters,
+                directory != null && voters.size() == 1 && self.soleHolder().claim(),
                 self.isOutsider(),
-                directory == null ? "" : directory.incarnation());
+                clientFence.holds(voters, ttl, isOurs ? old : null),
+                lostWrites.doubtMillis() > 0);
     }
 
     private void refuseWaiting() {

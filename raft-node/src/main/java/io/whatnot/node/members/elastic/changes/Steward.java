@@ -247,6 +247,7 @@ public final class Steward {
                                 && (plan.isInFlux() || membership.voters().size() < Plan.VOTERS)));
         response.setVerdict(verdict).setCopies(plan.copies()).setAgainMillis((int)
                 (isConcerned ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
+        others.directory().ifPresent(directory -> response.setKeysHash(directory.keysHash()));
         response.setUnlisted(sweeper.reminds(report.endpoint()));
         if (self.fence().exists()) {
             response.setRenewalAgeMillis(self.fence().ageMillis())
@@ -269,6 +270,11 @@ public final class Steward {
         return isSettled(own)
                 && own.status().membership().voters().equals(Set.of(id))
                 && !new Plan(own, checkIns, ended).hasSuccessorInSight();
+    }
+
+    /** See {@link Plan#awaitsCopy}. */
+    boolean awaitsCopy() {
+        return plan().awaitsCopy();
     }
 
     /** See {@link Plan#isNewcomer}. */

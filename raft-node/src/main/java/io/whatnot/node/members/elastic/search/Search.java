@@ -1,6 +1,8 @@
 package io.whatnot.node.members.elastic.search;
 
 import com.google.common.collect.Sets;
+import io.whatnot.core.embedded.FenceTime;
+import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
 import io.whatnot.node.members.elastic.base.DirectoryView;
@@ -54,10 +56,13 @@ public final class Search {
     /** A shorter time without a leader is not worth a warning: on a busy machine, a first connection takes seconds. */
     private static final long QUIET_MILLIS = 15_000;
 
+    /** A healthy first start waits for the usual fence. */
+    private static final long FIRST_START_MILLIS = FenceTime.USUAL.toMillis() + 10_000;
+
     /** For each listed instance, so that they don't all take over at the same moment. */
     private static final long SPREAD_MILLIS = 100;
 
-    /** A first start in a database is shorter, and needs no word. */
+    /** A shorter wait needs no word. */
     private static final long ANNOUNCED_MILLIS = 10_000;
 
     /** Until then, the voters may only be slow to answer. */
@@ -82,6 +87,9 @@ public final class Search {
     private Set<String> listed = Set.of();
     /** Whether an instance with data has answered, or a known member may only be slow. */
     private boolean mayHaveMembers;
+
+    /** Whether an instance has refused this one's key in the last round. It then looks for it in the table. */
+    private boolean wasRefused;
 
     private boolean hasAnnounced;
     private boolean isOver;
@@ -136,7 +144,7 @@ public final class Search {
         if (!isOver) {
             trouble.endsIn(wait.millis());
             long endsAt = loop.now() + trouble.leftMillis();
-            if (wait.millis().isPresent() && self.generation() == null && endsAt - begunAt < QUIET_MILLIS) {
+            if (wait.millis().isPresent() && self.generation() == null && endsAt - begunAt < FIRST_START_MILLIS) {
                 quietFrom = endsAt;
             }
             report(wait.reason());
@@ -154,6 +162,9 @@ public final class Search {
     }
 
     private long nextRoundMillis() {
+        if (wasRefused && loop.now() - begunAt < ANNOUNCE_AFTER_MILLIS) {
+            return QUICK_PAUSE_MILLIS;
+        }
         long pause = pauseMillis();
         long usual = random.nextLong(pause / 2, 3 * pause / 2);
         long leftMillis = trouble.leftMillis();
@@ -255,6 +266,8 @@ public final class Search {
         hints.clear();
         return others.ask(endpoints, this::heard).thenApply(answers -> {
             Set<String> members = self.knownEndpoints();
+            wasRefused = answers.problems().values().stream()
+                    .anyMatch(why -> why.reason() == Reason.OWN_CERTIFICATE_UNCHECKED);
             mayHaveMembers = answers.reports().anyMatch(report -> report.replica() != Report.Replica.NONE)
                     || answers.problems().entrySet().stream()
                             .anyMatch(absent -> members.contains(absent.getKey())

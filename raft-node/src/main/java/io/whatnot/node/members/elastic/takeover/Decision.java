@@ -29,11 +29,9 @@ public sealed interface Decision {
 
     /** Which clients may still count on leases of the old cluster. The length of the recovery follows from it. */
     enum LeaseHolders {
-        /** All are proven dead. */
+        /** All are proven dead, or the fence has ended their leases. */
         NONE,
         /** The record, or its absence, tells. */
-        AS_RECORDED,
-        /** The record may be lost or old. */
-        UNKNOWN
+        AS_RECORDED
     }
 }

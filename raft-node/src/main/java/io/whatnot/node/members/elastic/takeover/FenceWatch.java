@@ -2,6 +2,7 @@ package io.whatnot.node.members.elastic.takeover;
 
 import io.whatnot.core.platform.Platform;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
+import io.whatnot.node.members.elastic.base.DirectoryView;
 import io.whatnot.node.members.elastic.base.Fence;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.base.Records;
@@ -14,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Measures how long the record has stood still. After the time of a {@link Fence}, no leader serves by that version. */
 final class FenceWatch {
     private final Loop loop;
-    private Platform.RecordStore.@Nullable Version version;
-    private boolean hasRead;
+    private Records.@Nullable Read last;
     private boolean hasSeenRenewal;
     private boolean hasSeenRecord;
     private @Nullable Generation generation;
@@ -36,19 +36,35 @@ final class FenceWatch {
             generation = record.generation();
             generationSince = loop.now();
         }
-        if (!hasRead || !Objects.equals(version, read.version())) {
-            hasSeenRenewal = hasRead;
-            hasRead = true;
-            version = read.version();
+        boolean isNewVersion = last != null && !Objects.equals(last.version(), read.version());
+        if (last == null
+                || isNewVersion
+                || !last.incarnation().equals(read.incarnation())
+                || last.isIntact() != read.isIntact()) {
+            hasSeenRenewal = isNewVersion && last != null && last.incarnation().equals(read.incarnation());
             since = loop.now();
         }
+        last = read;
     }
 
-    /** Call it after {@link #saw}. */
-    Knowledge.Recorded evidence(
-            @Nullable ClusterRecord record, Map<MemberId, Platform.Fate> fates, Knowledge.@Nullable Table table) {
+    /**
+     * Call it after {@link #saw}. A record that is missing or restored looks the same each time, so renewals may have come and gone.
+     * Its time therefore counts only while the store was watched without a gap.
+     *
+     * @param table null unless the instances keep the list themselves
+     */
+    Knowledge.Recorded evidence(Records.Read read, Map<MemberId, Platform.Fate> fates, @Nullable DirectoryView table) {
+        long unchanged = loop.now() - since;
+        long available = loop.now() - failedAt;
+        long watched = table == null ? available : Math.min(available, table.intactMillis());
         return new Knowledge.Recorded(
-                record, hasSeenRecord, hasSeenRenewal, loop.now() - since, loop.now() - failedAt, fates, table);
+                read,
+                hasSeenRecord,
+                hasSeenRenewal,
+                read.isIntact() ? unchanged : Math.min(unchanged, watched),
+                available,
+                fates,
+                table != null);
     }
 
     /** For how long the record's generation was seen at work. */

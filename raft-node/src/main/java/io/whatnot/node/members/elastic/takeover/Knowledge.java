@@ -5,6 +5,7 @@ import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.base.MemberProcess;
+import io.whatnot.node.members.elastic.base.Records;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,6 @@ record Knowledge(
             boolean hasReplica,
             boolean isOutsider,
             long fenceMillis,
-            boolean alwaysAwaitsFence,
             long searchMillis) {}
 
     /** An instance that has reported data lately, while none that answers has any. */
@@ -52,39 +52,55 @@ record Knowledge(
     /**
      * Of a platform that keeps a record.
      *
-     * @param record null if there is none now
-     * @param wasSeen whether there has been one during this search
+     * @param wasSeen whether there has been a record during this search
      * @param wasRenewed whether its version has changed during this search
      * @param availableMillis since the platform last failed
      * @param fates of absent voters, as far as the platform was asked
-     * @param table null unless the instances keep the list themselves
+     * @param isTable whether the instances keep the list themselves
      */
     record Recorded(
-            @Nullable ClusterRecord record,
+            Records.Read read,
             boolean wasSeen,
             boolean wasRenewed,
             long unchangedMillis,
             long availableMillis,
             Map<MemberId, Platform.Fate> fates,
-            @Nullable Table table)
+            boolean isTable)
             implements Evidence {
+        /** Null if there is none now. */
+        @Nullable
+        ClusterRecord record() {
+            return read.record();
+        }
+
         List<MemberProcess> voters() {
-            return record == null ? List.of() : record.voters();
+            return read.record() == null ? List.of() : read.record().voters();
+        }
+
+        /**
+         * Whether no generation can serve of which the record does not tell. Either the store proves that, or all instances that can exist
+         * have answered. Any sign of a later generation counts against it.
+         */
+        boolean isComplete(ReachedInstances reached) {
+            ClusterRecord record = read.record();
+            boolean knowsMore = record == null
+                    ? wasSeen || reached.showsOtherInstance()
+                    : reached.generation()
+                            .filter(its -> Generations.isNewer(its, record.generation()))
+                            .isPresent();
+            return !knowsMore
+                    && (read.isComplete()
+                            || (read.neighbours() != null && reached.ports().containsAll(read.neighbours())));
         }
 
         /** Whether an instance has data of a generation that the record does not know. */
         boolean isBehind(ReachedInstances reached) {
+            ClusterRecord record = read.record();
             return reached.withData()
                     .map(ReachedInstances::generationOf)
                     .anyMatch(its -> record == null || Generations.isNewer(its, record.generation()));
         }
     }
-
-    /**
-     * @param intactMillis for how long it has worked, and has kept this instance's row
-     * @param incarnation changes whenever it may have gone back in time; empty if unknown
-     */
-    record Table(long intactMillis, String incarnation) {}
 
     /**
      * Of a platform that has only a list.

@@ -1,10 +1,12 @@
 package io.whatnot.node.members.elastic.takeover;
 
+import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.base.Report;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -31,8 +33,17 @@ final class KnownCopies {
         return report.status().lastIndex() > 0;
     }
 
-    /** One that may be alive, if no instance here has data. */
-    Optional<Knowledge.SilentCopy> silentCopy(ReachedInstances reached) {
+    /**
+     * One that may be alive, if no instance here has data.
+     *
+     * @param voters those of the record. One that runs, but can't check this instance's key, sends no report
+     */
+    Optional<Knowledge.SilentCopy> silentCopy(ReachedInstances reached, Set<String> voters) {
+        reached.absent().forEach((endpoint, why) -> {
+            if (voters.contains(endpoint) && why.reason() == Reason.OWN_CERTIFICATE_UNCHECKED) {
+                reportedAt.put(endpoint, loop.now());
+            }
+        });
         reached.present().forEach(this::heard);
         reached.absent().values().stream()
                 .filter(Absence::mayBeAlive)

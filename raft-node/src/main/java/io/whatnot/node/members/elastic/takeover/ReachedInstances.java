@@ -1,6 +1,7 @@
 package io.whatnot.node.members.elastic.takeover;
 
 import com.google.common.collect.Maps;
+import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.Generations;
@@ -19,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,15 @@ record ReachedInstances(List<Report> present, Map<String, Absence> absent) {
     /** The absent that may run. One that refuses connections has ended, or is still starting. */
     SortedMap<String, Absence> silent() {
         return new TreeMap<>(Maps.filterValues(absent, why -> why.reason() != Reason.NOBODY_LISTENS));
+    }
+
+    /** Whether one has heard of a cluster, or an absent one may run. */
+    boolean showsOtherInstance() {
+        return generation().isPresent() || !silent().isEmpty();
+    }
+
+    Set<Integer> ports() {
+        return present.stream().map(report -> Endpoints.port(report.endpoint())).collect(Collectors.toSet());
     }
 
     Stream<Report> withData() {

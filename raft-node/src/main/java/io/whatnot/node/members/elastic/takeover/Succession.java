@@ -5,9 +5,8 @@ import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.state.rules.TtlBounds;
 import io.whatnot.core.wire.ClusterId;
-import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
-import io.whatnot.node.members.elastic.base.DirectoryView;
+import io.whatnot.node.members.elastic.base.Fence;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.base.Messages;
@@ -22,6 +21,7 @@ import io.whatnot.node.raft.v1.ElasticMessages.LeadRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.SealRequest;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -138,21 +138,24 @@ final class Succession {
         ClusterRecord old = read.record();
         Report heir = heir(reached, ending);
         long top = Math.max(reached.topRevision(), old == null ? 0 : old.topRevision());
+        if (old != null && allowed.isAfterFence() && !read.isComplete()) {
+            top = Generations.aboveLostEpochs(top);
+        }
         boolean isRecorded = old != null && old.generation().equals(ending);
         long recordedTtl = old == null ? 0 : old.ttlMillis();
-        long ttl = switch (allowed.holders()) {
-            case NONE -> 0;
-            case AS_RECORDED ->
-                isRecorded || ending == null ? recordedTtl : Math.max(recordedTtl, TtlBounds.USUAL_MILLIS);
-            case UNKNOWN -> Math.max(recordedTtl, TtlBounds.USUAL_MILLIS);
-        };
-        Optional<Report> original = originalOfCopy(reached);
+        long ttl = allowed.holders() == Decision.LeaseHolders.NONE
+                ? 0
+                : isRecorded || ending == null ? recordedTtl : Math.max(recordedTtl, TtlBounds.USUAL_MILLIS);
+        long oldFence = isRecorded && old != null && old.fencesClients() ? old.fenceMillis() : 0;
+        long recovery = oldFence == 0 ? ttl : Math.min(ttl, Fence.withDrift(oldFence));
+        long fence = ClusterRecord.fenceOfClients(List.of(heir.process()));
+        Optional<String> original = originalOfCopy(reached);
         Generation next = isRecorded && ending != null && reached.meetsEveryMajority(ending)
                 ? new Generation(
                         ending.clusterId(), ending.number() + 1, ending.firstRevision(), ending.recoveryMillis())
-                : withLoss(original.isPresent() ? null : ending, top, ttl, allowed.isAfterFence());
+                : withLoss(original.isPresent() ? null : ending, top, recovery, allowed.isAfterFence());
         ClusterRecord record = new ClusterRecord(
-                read.nextSerial(),
+                store.nextSerial(),
                 self.service(),
                 next,
                 0,
@@ -161,12 +164,13 @@ final class Succession {
                 List.of(heir.process()),
                 false,
                 self.isOutsider(),
-                others.directory().map(DirectoryView::incarnation).orElse(""));
+                fence != 0 && (ttl == 0 || fence == oldFence),
+                false);
         return store.replace(read, record).thenCompose(isWritten -> {
             if (!isWritten) {
                 throw overtaken();
             }
-            original.ifPresent(this::partFrom);
+            original.ifPresent(Succession::partFrom);
             if (self.isOutsider()) {
                 LOG.warn(
                         "This instance begins the cluster, although it has never reached the one before. While it is alone and has no data, it gives way to any instance that starts and can't reach it.");
@@ -177,27 +181,28 @@ final class Succession {
     }
 
     /** An instance that runs the record's cluster on another table, if none on this table has ever been in a cluster of that id. */
-    private Optional<Report> originalOfCopy(ReachedInstances reached) {
+    private Optional<String> originalOfCopy(ReachedInstances reached) {
         ClusterRecord record = read.record();
-        Predicate<Report> isOfRecord = report -> record != null
-                && report.generation() != null
+        if (record == null) {
+            return Optional.empty();
+        }
+        Predicate<Report> isOfRecord = report -> report.generation() != null
                 && report.generation().clusterId() == record.generation().clusterId();
         if (reached.withData().findAny().isPresent()
                 || reached.present().stream().anyMatch(isOfRecord)) {
             return Optional.empty();
         }
-        return reached.absent().values().stream()
-                .filter(Absence::usesOtherTable)
-                .flatMap(why -> Stream.ofNullable(why.ignored()))
-                .filter(isOfRecord)
-                .min(Comparator.comparing(Report::id));
+        return reached.absent().entrySet().stream()
+                .filter(absent -> absent.getValue().usesOtherTable())
+                .filter(absent -> Stream.ofNullable(absent.getValue().ignored()).allMatch(isOfRecord))
+                .map(Map.Entry::getKey)
+                .min(Comparator.naturalOrder());
     }
 
-    private void partFrom(Report original) {
+    private static void partFrom(String original) {
         LOG.warn(
-                "This database is a copy: its table names {}, which runs on another database. So a cluster of its own begins here{}. Leave the table out of your dumps, because it leads to the original.",
-                original.endpoint(),
-                others.directory().orElseThrow().discardSecret() ? ", with a new secret" : "");
+                "This database is a copy: its table names {}, which runs on another database. So a cluster of its own begins here. Leave the table out of your dumps, because it leads to the original.",
+                original);
     }
 
     /** Without a record, the time of day keeps two generations from having the same number. */
@@ -243,7 +248,12 @@ final class Succession {
             }
             String text = outcome + " Its first voter is " + heir.endpoint()
                     + (heir.status().lastIndex() == 0 ? ", with an empty state." : ", which has the newest data.");
-            if (heir.status().lastIndex() == 0 && (ending == null || next.recoveryMillis() == 0)) {
+            ClusterRecord old = read.record();
+            boolean isOrdinary = ending == null
+                    || (next.recoveryMillis() == 0
+                            && old != null
+                            && (old.voters().isEmpty() || old.hasSoleHolder()));
+            if (heir.status().lastIndex() == 0 && isOrdinary) {
                 LOG.info(text);
             } else {
                 LOG.warn(text);
@@ -262,8 +272,8 @@ final class Succession {
             begins = "A new cluster begins, with the id " + ClusterId.text(next.clusterId()) + ".";
         } else if (record != null && record.voters().isEmpty()) {
             begins = "The cluster begins again, after its last instance has stopped in an orderly way.";
-        } else if (next.recoveryMillis() == 0) {
-            begins = "The cluster begins again, after its only instance has died on this machine.";
+        } else if (record != null && record.hasSoleHolder()) {
+            begins = "The cluster begins again, after its only instance has died.";
         } else {
             begins = "The cluster goes on in a new epoch, without a majority of its old voters. Changes may be lost.";
         }

@@ -2,7 +2,6 @@ package io.whatnot.node.members.elastic.takeover;
 
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
-import io.whatnot.node.members.elastic.base.DirectoryView;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.base.OtherInstances;
@@ -183,10 +182,6 @@ public final class Takeover {
             if (!mayElect) {
                 tooFewAt = loop.now();
             }
-            Optional<DirectoryView> directory = others.directory();
-            Knowledge.Table table = directory
-                    .map(view -> new Knowledge.Table(view.intactMillis(), view.incarnation()))
-                    .orElse(null);
             return new Knowledge(
                     new Knowledge.Self(
                             self.id().endpoint(),
@@ -194,14 +189,16 @@ public final class Takeover {
                             self.replica() != Report.Replica.NONE,
                             self.isOutsider(),
                             self.fence().millis(),
-                            directory.filter(DirectoryView::alwaysAwaitsFence).isPresent(),
                             self.millisWithoutLeader()),
                     reached,
                     listed,
-                    records == null ? listWatch.evidence(reached) : watch.evidence(record, proofs.fates(), table),
+                    records == null
+                            ? listWatch.evidence(reached)
+                            : watch.evidence(
+                                    read, proofs.fates(), others.directory().orElse(null)),
                     loop.now() - since,
                     mayElect ? OptionalLong.of(loop.now() - Math.max(since, tooFewAt)) : OptionalLong.empty(),
-                    copies.silentCopy(reached));
+                    copies.silentCopy(reached, votersOf(record)));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.whatnot.node.members.elastic.takeover;
 
 import com.google.common.collect.Maps;
-import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
@@ -14,7 +13,6 @@ import io.whatnot.node.members.elastic.takeover.Knowledge.Listed;
 import io.whatnot.node.members.elastic.takeover.Knowledge.Recorded;
 import io.whatnot.node.members.elastic.takeover.Knowledge.Self;
 import io.whatnot.node.members.elastic.takeover.Knowledge.SilentCopy;
-import io.whatnot.node.members.elastic.takeover.Knowledge.Table;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -69,35 +67,19 @@ final class TakeoverRules {
     // ---- can the old leader still serve?
 
     private static Decision byRecord(Knowledge known, Recorded seen) {
-        long doubtMillis = hasHalfQuorum(known, seen) ? 0 : doubtMillis(known.self(), seen);
-        if (doubtMillis > 0) {
-            return Wait.forMillis(doubtMillis, WaitReasons.doubtfulTable(known, seen));
-        }
         long fenceMillis = fenceMillis(known, seen);
         return fenceMillis == 0 ? byProofs(known, seen) : byFence(known, seen, fenceMillis);
     }
 
     /** The term of the old leader's lease; 0 if it has none. Where the record may not name the real voters, the own fence stands for theirs. */
     static long fenceMillis(Knowledge known, Recorded seen) {
-        long recorded = seen.record() == null ? 0 : seen.record().fenceMillis();
-        boolean hasUnfencedVoter = recorded == 0 && !seen.voters().isEmpty();
-        boolean isDoubted = seen.record() == null
-                || seen.isBehind(known.reached())
-                || (mustAwaitFence(known, seen) && !hasUnfencedVoter);
-        return isDoubted ? Math.max(recorded, known.self().fenceMillis()) : recorded;
-    }
-
-    /** A running cluster whose table was emptied or restored writes its record again with its next renewal. Returns the time left for that. */
-    private static long doubtMillis(Self self, Recorded seen) {
-        Table table = seen.table();
         ClusterRecord record = seen.record();
-        if (table == null
-                || (record != null
-                        && (record.incarnation().isEmpty()
-                                || record.incarnation().equals(table.incarnation())))) {
-            return 0;
-        }
-        return FenceTime.firstStartMillis(self.fenceMillis()) - Math.min(table.intactMillis(), seen.unchangedMillis());
+        long recorded = record == null ? 0 : record.fenceMillis();
+        boolean hasUnfencedVoter = recorded == 0 && !seen.voters().isEmpty();
+        boolean isDoubted = record == null
+                || seen.isBehind(known.reached())
+                || (!seen.isComplete(known.reached()) && !hasUnfencedVoter);
+        return isDoubted ? Math.max(recorded, known.self().fenceMillis()) : recorded;
     }
 
     /** Every majority has a voter here, so nothing is lost, and the others can't commit without them. */
@@ -106,20 +88,17 @@ final class TakeoverRules {
                 && known.reached().meetsEveryMajority(seen.record().generation());
     }
 
-    private static boolean mustAwaitFence(Knowledge known, Recorded seen) {
-        return known.self().alwaysAwaitsFence() && !hasHalfQuorum(known, seen);
-    }
-
     /** The leader's lease has expired, or no absent voter matters. */
     private static Decision byFence(Knowledge known, Recorded seen, long fenceMillis) {
         // After an outage of the platform, a leader that has waited for it gets half the time to be first.
         long leaseMillis = Math.max(
                 Fence.withDrift(fenceMillis) - seen.unchangedMillis(), fenceMillis / 2 - seen.availableMillis());
         // Only a table is asked for proofs, because those of other platforms can be false.
-        Predicate<MemberProcess> hasEnded = voter -> seen.table() != null && isProvenDead(seen, voter);
-        LeaseHolders holders = holders(known, seen, hasEnded);
+        Predicate<MemberProcess> hasEnded = voter -> seen.isTable() && isProvenDead(seen, voter);
+        ClusterRecord record = seen.record();
         if (leaseMillis <= 0) {
-            return new Proceed(true, holders);
+            boolean holdsNone = record == null || record.fencesClients();
+            return new Proceed(true, holdsNone ? LeaseHolders.NONE : LeaseHolders.AS_RECORDED);
         }
         boolean isRenewed = seen.wasRenewed() && seen.unchangedMillis() < fenceMillis / 2;
         OptionalLong expiry = isRenewed ? OptionalLong.empty() : OptionalLong.of(leaseMillis);
@@ -129,39 +108,24 @@ final class TakeoverRules {
         if (seen.isBehind(known.reached())) {
             return new Wait(WaitReasons.recordBehindData(fenceMillis), expiry);
         }
-        if (mayHaveLostRecord(known, seen)) {
-            return new Wait(WaitReasons.recordMayBeDeleted(known, fenceMillis), expiry);
+        boolean isComplete = seen.isComplete(known.reached());
+        if (record == null && !isComplete) {
+            return new Wait(WaitReasons.recordMayBeLost(known, fenceMillis), expiry);
         }
         List<MemberProcess> absent = absentThatMayServe(known, seen, hasEnded);
         if (!absent.isEmpty()) {
             return new Wait(
                     WaitReasons.absentUnderFence(known, absent, isRenewed, fenceMillis),
-                    hasHalfQuorum(known, seen) ? halfQuorumMillis(known) : expiry);
+                    isComplete && hasHalfQuorum(known, seen) ? halfQuorumMillis(known) : expiry);
         }
-        return mustAwaitFence(known, seen)
-                ? new Wait(WaitReasons.alwaysAwaitsFence(isRenewed, fenceMillis), expiry)
-                : new Proceed(false, holders);
-    }
-
-    private static LeaseHolders holders(Knowledge known, Recorded seen, Predicate<MemberProcess> hasEnded) {
-        if (mustAwaitFence(known, seen) || mayHaveLostRecord(known, seen)) {
-            return LeaseHolders.UNKNOWN;
+        if (!isComplete) {
+            return new Wait(WaitReasons.recordMayBeOld(fenceMillis), expiry);
         }
-        // Any sign of another instance counts against the record, which may have been restored.
-        return seen.record() != null
-                        && seen.record().hasSoleHolder()
-                        && seen.voters().stream().allMatch(hasEnded)
-                        && !showsOtherInstance(known.reached())
-                ? LeaseHolders.NONE
-                : LeaseHolders.AS_RECORDED;
-    }
-
-    private static boolean mayHaveLostRecord(Knowledge known, Recorded seen) {
-        return seen.record() == null && (seen.wasSeen() || showsOtherInstance(known.reached()));
-    }
-
-    private static boolean showsOtherInstance(ReachedInstances reached) {
-        return reached.generation().isPresent() || !reached.silent().isEmpty();
+        boolean wasAlone = record != null
+                && record.hasSoleHolder()
+                && seen.voters().stream().allMatch(hasEnded)
+                && !known.reached().showsOtherInstance();
+        return new Proceed(false, wasAlone ? LeaseHolders.NONE : LeaseHolders.AS_RECORDED);
     }
 
     /** Each voter of the record is here or has ended, or half of them are here. */

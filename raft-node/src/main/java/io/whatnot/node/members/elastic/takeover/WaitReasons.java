@@ -1,6 +1,5 @@
 package io.whatnot.node.members.elastic.takeover;
 
-import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
@@ -35,16 +34,6 @@ final class WaitReasons {
 
     // ---- with a record
 
-    static String doubtfulTable(Knowledge known, Recorded seen) {
-        return (seen.record() == null
-                        ? "the table has no record of the cluster, as at its very first start"
-                        : "the database has restarted or was restored, so the cluster's record may be old")
-                + ". A running cluster gets "
-                + ReadableDuration.ofMillis(
-                        FenceTime.firstStartMillis(known.self().fenceMillis()))
-                + " to write its own";
-    }
-
     static String otherService(Knowledge known, Recorded seen) {
         return "the cluster's name is in use by "
                 + Objects.requireNonNull(seen.record()).service()
@@ -56,8 +45,8 @@ final class WaitReasons {
         return "the cluster's record is missing, or is older than the instances' data" + goesOn(fenceMillis);
     }
 
-    static String recordMayBeDeleted(Knowledge known, long fenceMillis) {
-        return "the cluster has no record, but it may have been deleted while a cluster runs"
+    static String recordMayBeLost(Knowledge known, long fenceMillis) {
+        return "the cluster has no record. That is so at its very first start, but also if the record of a running cluster was lost"
                 + known.reached().silent().entrySet().stream()
                         .limit(SILENT_SHOWN_MAX)
                         .map(each -> "; " + each.getKey() + " does not answer (" + each.getValue() + ")")
@@ -74,16 +63,14 @@ final class WaitReasons {
                 : "these voters do not answer: " + voters + goesOn(fenceMillis);
     }
 
-    static String alwaysAwaitsFence(boolean isRenewed, long fenceMillis) {
-        return (isRenewed
-                        ? "the cluster's record has just changed, so a cluster may run"
-                        : "this instance has found no living cluster, and has the option to always await the fence")
+    static String recordMayBeOld(long fenceMillis) {
+        return "it is not proven that the cluster's record is the latest, as after a restart, a failover or a restore of its store"
                 + goesOn(fenceMillis);
     }
 
     private static String goesOn(long fenceMillis) {
         return ". The cluster goes on by itself when its record has not changed for "
-                + ReadableDuration.ofMillis(fenceMillis) + ", and a recovery follows";
+                + ReadableDuration.ofMillis(fenceMillis);
     }
 
     static String recordBehindDataWithoutFence(Knowledge known, @Nullable ClusterRecord record) {

@@ -41,8 +41,10 @@ record FenceModel(int fenceOfA, int fenceOfB, @Nullable Rule without) {
         REPLACE_WHAT_WAS_WATCHED,
         /** It adds the drift of the clocks. */
         DRIFT,
-        /** The new generation grants nothing for the ttl of a session. */
-        RECOVERY
+        /** No client is promised time beyond the fence. */
+        PROMISE_WITHIN_FENCE,
+        /** An answer shows a later cluster time if that has stood still, so that the client does not extend an old promise. */
+        LATER_TIME
     }
 
     static final String ONE_SERVES = "no leader serves after a takeover";
@@ -78,7 +80,10 @@ record FenceModel(int fenceOfA, int fenceOfB, @Nullable Rule without) {
 
     private static final int LEASE_LEFT = 22;
     private static final int HAS_DRIFTED = 23;
-    private static final int VARIABLES = 24;
+    /** What is left of the last promise, in cluster time. */
+    private static final int PROMISED = 24;
+
+    private static final int VARIABLES = 25;
 
     private static final int IDLE = 0;
     private static final int SENT = 1;
@@ -99,7 +104,7 @@ record FenceModel(int fenceOfA, int fenceOfB, @Nullable Rule without) {
     }
 
     private boolean grants(State state) {
-        return state.get(TAKEOVER) > (has(Rule.RECOVERY) ? TTL : 0);
+        return state.get(TAKEOVER) > (fenceOfA == fenceOfB ? 0 : TTL); // a recovery follows unless the fences are equal
     }
 
     private @Nullable String broken(State state) {
@@ -135,13 +140,20 @@ record FenceModel(int fenceOfA, int fenceOfB, @Nullable Rule without) {
 
     private List<State> steps(State state) {
         List<State> steps = new ArrayList<>();
-        steps.add(tick(state.next("a tick passes"), true));
+        steps.add(tick(state.next("a tick passes"), true).with(PROMISED, Math.max(0, state.get(PROMISED) - 1)));
+        steps.add(tick(state.next("a tick passes, but the cluster's time stands still"), true));
         if (state.get(HAS_DRIFTED) == 0) {
             steps.add(tick(
                     state.next("a tick passes, but not on the voters' clocks").with(HAS_DRIFTED, 1), false));
         }
         if (serves(state)) {
-            steps.add(state.next("the leader confirms a lease").with(LEASE_LEFT, TTL));
+            int leader = state.get(LEADER);
+            int left = fenceOf(leader) == 0 ? TTL : Math.max(0, fenceOf(leader) - state.get(AGE_OF_A + leader));
+            int promised = has(Rule.PROMISE_WITHIN_FENCE) ? Math.min(TTL, left) : TTL;
+            steps.add(countsOn(state.next("the leader confirms a lease"), promised)
+                    .with(PROMISED, promised));
+            int shown = has(Rule.LATER_TIME) ? Math.min(state.get(PROMISED), left) : state.get(PROMISED);
+            steps.add(countsOn(state.next("the leader shows its time"), shown));
         }
         if (state.get(LEADER) == A) {
             steps.add(state.next("B is elected").with(LEADER, B));
@@ -152,6 +164,10 @@ record FenceModel(int fenceOfA, int fenceOfB, @Nullable Rule without) {
             takeOver(steps, state);
         }
         return steps;
+    }
+
+    private static State countsOn(State next, int ticks) {
+        return next.with(LEASE_LEFT, Math.max(next.get(LEASE_LEFT), ticks));
     }
 
     /** The client's lease ends by the voters' clock, which is the worse case. */

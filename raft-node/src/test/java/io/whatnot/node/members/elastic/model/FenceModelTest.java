@@ -38,6 +38,9 @@ class FenceModelTest {
         };
 
         assertThat(explore(model).violation().map(Violation::promise))
-                .contains(rule == Rule.RECOVERY ? FenceModel.ONE_HOLDER : FenceModel.ONE_SERVES);
+                .contains(
+                        rule == Rule.PROMISE_WITHIN_FENCE || rule == Rule.LATER_TIME
+                                ? FenceModel.ONE_HOLDER
+                                : FenceModel.ONE_SERVES);
     }
 }

@@ -6,16 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One leader, one newcomer, and one kind of accident, in discrete time. Statements take no time here; {@link FenceModel} has their
- * delays. The leader has just begun, so a client of the generation before still counts on a lease.
+ * delays, and {@link LostRowsModel} a table that goes back in time. The leader has just begun, so a client of the generation before still counts on a lease.
  *
  * @param without the rule that is left out
  */
 record TableModel(Accident accident, @Nullable Rule without) {
     enum Accident {
-        /** Again and again. The leader renews in each tick, which is all that the promise covers. */
-        EMPTIED,
-        /** The same, with a dump whose record says that the cluster has stopped. */
-        RESTORED,
         /** The leader stays with the old primary, whose writes succeed when their time limit ends the wait for the standby. */
         FAILOVER,
         /** The newcomer's data source moves to a copy. */
@@ -25,12 +21,6 @@ record TableModel(Accident accident, @Nullable Rule without) {
     }
 
     enum Rule {
-        /** An instance that finds no record waits for two renewals. */
-        FIRST_WAITS(Accident.EMPTIED),
-        /** It begins that wait again if its own row has vanished. */
-        LOST_ROW_RESTARTS_WAIT(Accident.EMPTIED),
-        /** It also waits if the record is of another incarnation of the table. */
-        RESTORED_WAITS(Accident.RESTORED),
         /** A write that has reached its time limit has failed. */
         LATE_WRITE_FAILS(Accident.FAILOVER),
         /** The leader must find the newcomer's nonce. */
@@ -56,7 +46,6 @@ record TableModel(Accident accident, @Nullable Rule without) {
     static final String SAME_TABLE = "no instance joins the cluster of another table";
 
     private static final int FENCE = 4;
-    private static final int FIRST_WAIT = 2;
     private static final int TTL = 2;
 
     private static final int HAS_HAPPENED = 0;
@@ -66,23 +55,19 @@ record TableModel(Accident accident, @Nullable Rule without) {
     /** Of a client in another process. */
     private static final int LEASE_LEFT = 4;
 
-    private static final int HAS_RECORD = 5;
-    private static final int SAYS_SOLE = 6;
-    private static final int HAS_ROW = 7;
-    private static final int LEADER_SEES_NONCE = 8;
+    private static final int SAYS_SOLE = 5;
+    private static final int LEADER_SEES_NONCE = 6;
     /** 0 before the newcomer's first look, and then one more than the time for which it has seen no change. */
-    private static final int WATCH = 9;
+    private static final int WATCH = 7;
 
-    private static final int SAW_RECORD = 10;
-    private static final int IS_RENEWED = 11;
-    private static final int HAS_JOINED_STRANGER = 12;
-    private static final int HAS_TAKEN_OVER = 13;
-    private static final int NEXT_RECOVERY_LEFT = 14;
-    private static final int VARIABLES = 15;
+    private static final int IS_RENEWED = 8;
+    private static final int HAS_JOINED_STRANGER = 9;
+    private static final int HAS_TAKEN_OVER = 10;
+    private static final int NEXT_RECOVERY_LEFT = 11;
+    private static final int VARIABLES = 12;
 
     State.Result explore() {
         return new State(new byte[VARIABLES], null, "")
-                .with(HAS_RECORD, 1)
                 .with(RECOVERY_LEFT, TTL)
                 .with(LEASE_LEFT, TTL)
                 .explore(this::steps, TableModel::grants, this::broken);
@@ -116,9 +101,7 @@ record TableModel(Accident accident, @Nullable Rule without) {
 
     private List<State> steps(State state) {
         List<State> steps = new ArrayList<>();
-        if ((accident != Accident.EMPTIED && accident != Accident.RESTORED) || state.get(AGE) == 0) {
-            steps.add(tick(state.next("a tick passes")));
-        }
+        steps.add(tick(state.next("a tick passes")));
         steps.add(happen(state.next(accident.name()).with(HAS_HAPPENED, 1)));
         if (!after(Accident.KILLED, state)) {
             lead(steps, state);
@@ -139,7 +122,6 @@ record TableModel(Accident accident, @Nullable Rule without) {
 
     private State happen(State next) {
         return switch (accident) {
-            case EMPTIED, RESTORED -> next.clear(HAS_RECORD, SAYS_SOLE, HAS_ROW, LEADER_SEES_NONCE);
             case COPIED -> has(Rule.FRESH_NONCE) ? next.clear(LEADER_SEES_NONCE) : next;
             case FAILOVER, KILLED -> next;
         };
@@ -154,7 +136,6 @@ record TableModel(Accident accident, @Nullable Rule without) {
                     state.get(HAS_COMPANY) == 0 && (state.get(RECOVERY_LEFT) == 0 || !has(Rule.SOLE_AFTER_RECOVERY));
             steps.add(state.next("the leader renews")
                     .clear(AGE)
-                    .with(HAS_RECORD, 1)
                     .with(IS_RENEWED, 1)
                     .with(SAYS_SOLE, isSole ? 1 : 0));
         }
@@ -165,17 +146,9 @@ record TableModel(Accident accident, @Nullable Rule without) {
         }
     }
 
-    /** A missing or restored record looks the same each time, so the newcomer can't tell whether one has come and gone. */
     private void search(List<State> steps, State state) {
-        boolean hasRecord = state.get(HAS_RECORD) == 1;
-        boolean isNews = state.get(WATCH) == 0
-                || state.get(SAW_RECORD) != state.get(HAS_RECORD)
-                || (hasRecord
-                        ? state.get(IS_RENEWED) == 1
-                        : state.get(HAS_ROW) == 0 && has(Rule.LOST_ROW_RESTARTS_WAIT));
+        boolean isNews = state.get(WATCH) == 0 || state.get(IS_RENEWED) == 1;
         State looked = state.next("the newcomer enters itself, and reads the record")
-                .with(HAS_ROW, 1)
-                .with(SAW_RECORD, state.get(HAS_RECORD))
                 .with(WATCH, isNews ? 1 : state.get(WATCH))
                 .clear(IS_RENEWED);
         steps.add(after(Accident.COPIED, state) ? looked : looked.with(LEADER_SEES_NONCE, 1));
@@ -183,14 +156,7 @@ record TableModel(Accident accident, @Nullable Rule without) {
         if (after(Accident.COPIED, state) && (looked.get(LEADER_SEES_NONCE) == 1 || !has(Rule.LEADER_FINDS_NONCE))) {
             steps.add(looked.next("it joins the leader").with(HAS_JOINED_STRANGER, 1));
         }
-        if (!hasRecord
-                && looked.get(WATCH)
-                        > (has(accident == Accident.RESTORED ? Rule.RESTORED_WAITS : Rule.FIRST_WAITS)
-                                ? FIRST_WAIT
-                                : 0)) {
-            steps.add(takeOver(looked.next("it takes itself for the first"), 0));
-        }
-        if (hasRecord && looked.get(WATCH) > FENCE) {
+        if (looked.get(WATCH) > FENCE) {
             steps.add(takeOver(looked.next("it takes over by the fence"), TTL));
         }
         if (after(Accident.KILLED, state) || !has(Rule.PROOF_OF_DEATH)) {

@@ -13,17 +13,14 @@ class TableModelTest {
         State.Result result = new TableModel(accident, null).explore();
 
         assertThat(result.violation()).isEmpty();
-        assertThat(result.hasGranted())
-                .as("a new generation can begin")
-                .isEqualTo(accident != TableModel.Accident.EMPTIED && accident != TableModel.Accident.RESTORED);
+        assertThat(result.hasGranted()).as("a new generation can begin").isTrue();
     }
 
     @ParameterizedTest
     @EnumSource(TableModel.Rule.class)
     void aPromiseBreaksWithoutTheRule(TableModel.Rule rule) {
         String promise = switch (rule) {
-            case FIRST_WAITS, RESTORED_WAITS, LOST_ROW_RESTARTS_WAIT, LATE_WRITE_FAILS, PROOF_OF_DEATH ->
-                FenceModel.ONE_SERVES;
+            case LATE_WRITE_FAILS, PROOF_OF_DEATH -> FenceModel.ONE_SERVES;
             case LEADER_FINDS_NONCE, FRESH_NONCE -> TableModel.SAME_TABLE;
             case ONLY_SOLE_HOLDER, RECORD_BEFORE_SESSION, SOLE_AFTER_RECOVERY -> FenceModel.ONE_HOLDER;
         };

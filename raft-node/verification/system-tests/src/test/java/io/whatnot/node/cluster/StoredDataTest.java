@@ -298,10 +298,9 @@ final class StoredDataTest {
     @ParameterizedTest
     @Tag("slow")
     @MethodSource("io.whatnot.node.cluster.Release#fromLevelThirteen")
-    void aTableOfPeersKeepsItsRecordItsFenceAndItsSecret(Release release) throws Exception {
+    void aTableOfPeersKeepsItsRecordAndItsFence(Release release) throws Exception {
         try (PeersDatabase database = new PeersDatabase()) {
             database.restore(release.recorded("peers.sql"));
-            String secret = database.content("secret");
             JdbcDataSource source = new JdbcDataSource();
             source.setURL(database.url());
             String endpoint = FreePorts.pairs(1).get(0);
@@ -317,12 +316,7 @@ final class StoredDataTest {
                 assertThat(Duration.ofNanos(System.nanoTime() - began))
                         .as("the record's fence counts, and not the heir's")
                         .isGreaterThanOrEqualTo(Duration.ofSeconds(12));
-                try (NamespaceManager client = SampleData.client(null)
-                        .cluster("shop")
-                        .tls(Tls.secret(secret))
-                        .connect(endpoint)) {
-                    assertThat(client.admin().members()).hasSize(1);
-                }
+                assertThat(heir.admin().members()).hasSize(1);
             }
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
@@ -17,10 +18,13 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Token;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -125,24 +130,33 @@ final class DatabaseClusterTest {
     }
 
     @Test
-    void instancesFindPortsASecretAndEachOther() throws Exception {
+    void instancesFindEachOtherAndOnlyWhoWritesToTheTableGetsIn() throws Exception {
         assertThat(count(start())).isEqualTo(1);
         assertThat(count(start())).isEqualTo(2);
         assertThat(listed()).hasSize(2);
 
-        String secret = database.column("content", "name = 'secret'").get(0);
-        try (NamespaceManager operator =
-                        NamespaceManager.builder().tls(Tls.secret(secret)).connect(listed().get(1));
-                NamespaceManager stranger = NamespaceManager.builder()
-                        .requestTimeout(Duration.ofSeconds(1))
-                        .connect(listed().get(0))) {
+        String dump = String.join("\n", database.column("content", "1 = 1"));
+        assertThat(dump).doesNotContain("PRIVATE KEY");
+        ClusterSecret own = ClusterSecret.create("shop");
+        Tls tls = Tls.secret(own.text() + String.join("\n", database.column("content", "name like '%:%'")));
+        try (NamespaceManager reader = NamespaceManager.builder()
+                .tls(tls)
+                .requestTimeout(Duration.ofSeconds(3))
+                .connect(listed().get(0))) {
+            assertThatThrownBy(() -> reader.namespace("app").get("/count")).isInstanceOf(WhatnotException.class);
+        }
+
+        database.run("insert into TABLE values ('shop', 'operator', 0, '" + own.certificate() + "')");
+        try (NamespaceManager operator = NamespaceManager.builder().tls(tls).connect(listed().get(1))) {
+            assertThat(operator.nodes(Duration.ofSeconds(30)))
+                    .allMatch(node -> node.problem().isEmpty());
             assertThat(operator.namespace("app").get("/count")).isPresent();
-            assertThatThrownBy(() -> stranger.namespace("app").get("/count")).isInstanceOf(WhatnotException.class);
         }
     }
 
     @Test
     void afterAnOrderlyEndTheNextInstanceWaitsForNeitherTheFenceNorARecovery() throws Exception {
+        database.useOnce();
         fence = Duration.ofMinutes(10);
         Instance first = start();
         Token token = first.app().lease("/lock").acquire().token();
@@ -155,18 +169,80 @@ final class DatabaseClusterTest {
     }
 
     @Test
-    @Tag("slow")
-    void withTheOptionEvenAFirstRequestWaitsForTheFenceAndARecovery() throws Exception {
-        fence = Duration.ofSeconds(5);
-        requestTimeout = Duration.ofSeconds(10);
+    void theFirstStartInAnEmbeddedDatabaseNeedsNoFence() throws Exception {
+        try (HikariDataSource embedded = new HikariDataSource()) {
+            embedded.setJdbcUrl("jdbc:h2:mem:first" + database.table);
+            try (NamespaceManager first = NamespaceManager.elastic(
+                    "shop", Peers.jdbc(embedded).host("127.0.0.1").fenceAfter(Duration.ofMinutes(10)))) {
+                assertThat(first.namespace("app").lease("/lock").acquire().isHeld())
+                        .isTrue();
+            }
+        }
+    }
 
-        assertThat(count(start(new DatabaseLink(database.pool()), Peers.Jdbc::alwaysAwaitFence, builder -> {})))
-                .isOne();
-        assertThat(database.column("content", "name = 'record'").get(0)).contains("recovery_millis: 16384");
+    /** The old instance still runs, but does not reach the database that has lost its rows. */
+    @Test
+    @Tag("slow")
+    void aStartOnAnEmptiedTableGrantsNoLockThatIsStillHeld() throws Exception {
+        fence = Duration.ofSeconds(8);
+        Instance old = start();
+        LeaseContext held = old.app().lease("/stock").acquire();
+        old.link.isCut = true;
+        database.run("delete from TABLE");
+
+        start().app().lease("/stock").acquire();
+
+        assertThat(held.isHeld()).isFalse();
+    }
+
+    /** The second server gets the rows of an ended cluster. The running instance still has the first server's address. */
+    @Test
+    @Tag("database")
+    @EnabledIfSystemProperty(named = "database.standby", matches = ".+")
+    void aFailoverToALaggingStandbyGrantsNoLockThatIsStillHeld() throws Exception {
+        fence = Duration.ofSeconds(8);
+        database.useOnce();
+        String ended = database.column("content", "name = 'record'").get(0);
+        Instance old = start();
+        LeaseContext held = old.app().lease("/stock").acquire();
+        HikariDataSource standby = database.pool();
+        standby.setJdbcUrl(System.getProperty("database.standby"));
+        try (Connection connection = standby.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute(
+                    "create table " + database.table
+                            + " (cluster_name varchar(63), name varchar(300), version bigint, content text, primary key (cluster_name, name))");
+            statement.execute("insert into " + database.table + " values ('shop', 'record', 1, '" + ended + "')");
+        }
+        old.link.isCut = true;
+
+        LeaseContext next =
+                start(new DatabaseLink(standby)).app().lease("/stock").acquire();
+
+        assertThat(held.isHeld()).isFalse();
+        assertThat(next.token()).isGreaterThan(held.token());
+    }
+
+    /** They can't check its key, so it learns nothing from them but that they run. */
+    @Test
+    @Tag("slow")
+    void aNewcomerDoesNotReplaceAClusterThatIsOnlyCutOffFromItsDatabase() throws Exception {
+        fence = Duration.ofSeconds(5);
+        Instance old = start();
+        count(old);
+        old.link.isCut = true;
+        Instance newcomer = start();
+        await().untilAsserted(() ->
+                assertThat(newcomer.manager.health().problem().orElse("")).contains("has the cluster's data"));
+
+        old.link.isCut = false;
+
+        assertThat(count(newcomer)).isEqualTo(2);
     }
 
     @Test
     void aLockSendsNoStatement() throws Exception {
+        database.useOnce();
         fence = Duration.ofMinutes(10);
         Instance instance = start();
         count(instance);
@@ -267,7 +343,7 @@ final class DatabaseClusterTest {
 
     @Test
     @Tag("slow")
-    void aCopyOfTheTableGetsAClusterAndASecretOfItsOwn() throws Exception {
+    void aCopyOfTheTableGetsAClusterOfItsOwn() throws Exception {
         fence = Duration.ofSeconds(10);
         Instance production = start();
         count(production);
@@ -280,8 +356,6 @@ final class DatabaseClusterTest {
         assertThat(count(staging.get())).isEqualTo(1);
         assertThat(count(staging.get())).isEqualTo(2);
         assertThat(count(production)).isEqualTo(2);
-        assertThat(database.column("name", "content in (select content from " + database.table + "_copy)"))
-                .doesNotContain("secret");
     }
 
     @Test
@@ -301,6 +375,7 @@ final class DatabaseClusterTest {
         assumeThat(NetworkInterface.getByInetAddress(InetAddress.getByName(host)))
                 .as("the network interface with this address")
                 .isNotNull();
+        database.useOnce();
         fence = Duration.ofMinutes(10);
         for (int i = 1; i <= 3; i++) {
             List<String> free = FreePorts.endpoints(host, 2).stream()

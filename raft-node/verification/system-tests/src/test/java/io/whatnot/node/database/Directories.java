@@ -3,9 +3,8 @@ package io.whatnot.node.database;
 import io.whatnot.client.internal.peers.JdbcContext;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.client.internal.peers.JdbcPeers;
-import io.whatnot.core.platform.Platform.RecordStore;
+import io.whatnot.core.embedded.RestorableStore;
 import io.whatnot.core.wire.ClusterSecret;
-import io.whatnot.core.wire.CurrentSecret;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.SQLException;
@@ -58,8 +57,8 @@ abstract class Directories {
                 () -> System.nanoTime() + skippedNanos.get(),
                 new SubstituteLogger("peers", events, false),
                 temporary);
-        JdbcDirectory directory = ((JdbcPeers) database.peers(source))
-                .open(cluster, endpoint, 0, new CurrentSecret(ClusterSecret.create(cluster)), context);
+        JdbcDirectory directory =
+                ((JdbcPeers) database.peers(source)).open(cluster, endpoint, 0, ClusterSecret.create(cluster), context);
         opened.add(directory);
         return directory;
     }
@@ -68,8 +67,8 @@ abstract class Directories {
         return open(source, "shop", OWN);
     }
 
-    static RecordStore recordOf(JdbcDirectory directory) {
-        return directory.recordOf("shop").orElseThrow();
+    static RestorableStore recordOf(JdbcDirectory directory) {
+        return (RestorableStore) directory.recordOf("shop").orElseThrow();
     }
 
     void skip(Duration time) {

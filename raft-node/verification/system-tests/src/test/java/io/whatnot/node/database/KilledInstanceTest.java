@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,11 @@ final class KilledInstanceTest extends Directories {
         Thread.currentThread().join();
     }
 
+    @BeforeEach
+    void useDatabase() throws InterruptedException {
+        database.useOnce();
+    }
+
     /** Another test's instance could take the default port after the kill, and would then rightly cause a recovery. */
     private NodeProcess start(String name) throws IOException {
         return start(name, temporary, Duration.ofMinutes(10));
@@ -87,7 +93,7 @@ final class KilledInstanceTest extends Directories {
         return temporary.resolve(process.evidence().split(" ", 2)[0]);
     }
 
-    /** A new container has no proof. The fence and the recovery take longer than its first request may. */
+    /** A new container has no proof. The fence takes longer than its first request may. */
     @Test
     void withoutItsFileTheFirstLockOfTheNextInstanceOutlastsTheWait() throws Exception {
         Duration fence = Duration.ofSeconds(25);
@@ -96,7 +102,9 @@ final class KilledInstanceTest extends Directories {
             killed.kill();
         }
         try (NodeProcess next = start("next", Files.createDirectory(temporary.resolve("container")), fence)) {
-            assertThat(recordOf(next)).contains("recovery_millis", "these voters do not answer", "This wait ends in");
+            assertThat(recordOf(next))
+                    .contains("these voters do not answer", "This wait ends in")
+                    .doesNotContain("recovery_millis");
         }
     }
 
@@ -124,7 +132,7 @@ final class KilledInstanceTest extends Directories {
 
     @Test
     void theLockOnItsFileProvesTheDeathButACopyOfTheFileDoesNot() throws Exception {
-        JdbcDirectory witness = open(database.pool());
+        JdbcDirectory witness = open(database.pool(), "mail", OWN);
         Platform.Identity identity;
         try (NodeProcess first = start("first")) {
             identity = identityOf(first);

@@ -86,7 +86,10 @@ final class PeerConnectionTest extends Directories {
         };
 
         assertThatThrownBy(() -> renew(directory)).hasMessageContaining("time limit");
-        assertThat(database.column("content", "name = 'record'")).containsExactly("renewed");
+        assertThat(database.column("content", "name = 'record'"))
+                .singleElement()
+                .asString()
+                .startsWith("renewed");
     }
 
     /** The server of scripts/checks/jdbc-peers names an absent standby, for which only this connection waits. */
@@ -101,8 +104,10 @@ final class PeerConnectionTest extends Directories {
 
         assertThatThrownBy(() -> recordOf(open(pool)).replace(read, "only here"))
                 .isInstanceOf(IOException.class);
-        await().untilAsserted(() ->
-                assertThat(database.column("content", "name = 'record'")).containsExactly("only here"));
+        await().untilAsserted(() -> assertThat(database.column("content", "name = 'record'"))
+                .singleElement()
+                .asString()
+                .startsWith("only here"));
     }
 
     @Test

@@ -25,9 +25,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,7 +76,10 @@ final class PeerTableTest extends Directories {
             assertThat(allAtOnce(each -> recordOf(each).replace(read, "the same")))
                     .containsOnlyOnce(true);
         }
-        assertThat(database.column("content", "name = 'record'")).containsExactly("the same");
+        assertThat(database.column("content", "name = 'record'"))
+                .singleElement()
+                .asString()
+                .startsWith("the same");
     }
 
     @Test
@@ -161,7 +162,6 @@ final class PeerTableTest extends Directories {
         assertThat(recordOf(mail).read()).isEmpty();
         mail.remove(List.of(OWN));
         assertThat(database.column("cluster_name", "name = '" + OWN + "'")).containsExactly("shop");
-        assertThat(database.column("content", "name = 'secret'")).hasSize(2).doesNotHaveDuplicates();
     }
 
     @Test
@@ -215,7 +215,7 @@ final class PeerTableTest extends Directories {
         directory.endpoints();
         directory.close();
 
-        assertThat(database.column("name", "1 = 1")).containsExactly("secret");
+        assertThat(database.column("name", "1 = 1")).isEmpty();
         assertThatThrownBy(directory::endpoints).hasMessageContaining("has stopped");
         try (Connection again = pool.getConnection();
                 Statement statement = again.createStatement()) {
@@ -281,10 +281,9 @@ final class PeerTableTest extends Directories {
     }
 
     @Test
-    void aRunningInstancePutsBackItsSecretAndItsRowAndIgnoresStrangeRows() throws Exception {
+    void aRunningInstancePutsBackItsRowAndIgnoresStrangeRows() throws Exception {
         JdbcDirectory directory = open(database.pool());
         directory.endpoints();
-        List<String> secret = database.column("content", "name = 'secret'");
         database.run("drop table TABLE");
         assertThatThrownBy(directory::endpoints).hasMessageContaining("Unless a restore brings it back");
         assertThatThrownBy(() -> database.run("select * from TABLE")).isInstanceOf(SQLException.class);
@@ -293,12 +292,6 @@ final class PeerTableTest extends Directories {
         database.run("insert into TABLE values ('shop', 'a note; drop table', 1, '')");
 
         assertThat(directory.endpoints()).containsExactly(OWN);
-        assertThat(database.column("content", "name = 'secret'")).isEqualTo(secret);
-
-        database.run("update TABLE set content = 'sesame' where name = 'secret'");
-        assertThatThrownBy(directory::endpoints)
-                .hasMessageContainingAll("the secret in the database", "delete the row")
-                .hasMessageNotContaining("sesame");
     }
 
     @Test
@@ -351,7 +344,7 @@ final class PeerTableTest extends Directories {
             database.run("insert into TABLE select * from TABLE_copy");
         }
         assertThat(directory.endpoints()).containsExactly(OWN);
-        assertThat(database.column("name", "1 = 1")).containsExactlyInAnyOrder("record", "secret", OWN);
+        assertThat(database.column("name", "1 = 1")).containsExactlyInAnyOrder("record", OWN);
     }
 
     @Test
@@ -362,39 +355,5 @@ final class PeerTableTest extends Directories {
 
         assertThatThrownBy(() -> record.replace(record.read().orElseThrow(), "y"))
                 .hasMessageContaining("lacks the primary key");
-    }
-
-    @Test
-    @Tag("database")
-    @EnabledIfSystemProperty(named = "database.url", matches = ".+")
-    void anIncarnationNamesTheCreationOfTheTableAndTheRunOfItsServer() throws Exception {
-        JdbcDirectory directory = open(database.pool());
-        String first = directory.enter(1, false).incarnation();
-        // MySQL's has whole seconds.
-        await().during(Duration.ofMillis(1_100))
-                .until(() -> directory.enter(1, false).incarnation().equals(first));
-
-        database.run("drop table TABLE");
-        assertThat(open(database.pool()).enter(1, false).incarnation())
-                .matches((database.kind == TestDatabase.Kind.POSTGRESQL ? "[0-9]+/" : "") + "[0-9]+-[0-9.]{10,}")
-                .endsWith(first.substring(first.indexOf('-')))
-                .isNotEqualTo(first);
-    }
-
-    /** Only PostgreSQL can tell. */
-    @Test
-    @Tag("database")
-    @EnabledIfSystemProperty(named = "database.url", matches = ".+")
-    void rowsThatAreLoadedIntoTheSameTableAreAnotherIncarnation() throws Exception {
-        JdbcDirectory directory = open(database.pool());
-        String first = directory.enter(1, false).incarnation();
-        database.run("create table TABLE_copy as select * from TABLE");
-        assertThat(directory.enter(2, false).incarnation()).isEqualTo(first);
-
-        database.run("delete from TABLE");
-        database.run("insert into TABLE select * from TABLE_copy");
-
-        assertThat(directory.enter(3, false).incarnation().equals(first))
-                .isEqualTo(database.kind != TestDatabase.Kind.POSTGRESQL);
     }
 }

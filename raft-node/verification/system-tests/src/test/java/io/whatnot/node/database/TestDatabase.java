@@ -1,12 +1,14 @@
 package io.whatnot.node.database;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -53,6 +55,17 @@ final class TestDatabase implements AutoCloseable {
 
     Peers.Jdbc peers(DataSource source) {
         return Peers.jdbc(source).table(table).host("127.0.0.1");
+    }
+
+    /** Lets a cluster begin and end, so that the next start needs no fence. Other tests on this machine could cause one. */
+    void useOnce() throws InterruptedException {
+        if (kind != Kind.H2) {
+            try (HikariDataSource pool = pool();
+                    NamespaceManager first =
+                            NamespaceManager.elastic("shop", peers(pool).fenceAfter(Duration.ofSeconds(5)))) {
+                first.namespace("app").lease("/first").acquire().close();
+            }
+        }
     }
 
     /** Returns the name of a user without rights. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.Peers;
+import io.whatnot.core.embedded.RestorableStore;
 import io.whatnot.core.platform.Platform.Identity;
 import io.whatnot.core.platform.Platform.RecordStore;
 import io.whatnot.core.platform.Platform.RecordStore.Version;
@@ -101,7 +102,7 @@ public final class KubernetesCheck {
 
     private void pods() throws Exception {
         System.out.println(
-                "A pod that has finished or is gone is a proof. One that is terminating or has other labels is none.");
+                "A pod that has finished is a proof. One that is gone, is terminating or has other labels is none.");
         Identity b = in("b").identify();
         Identity c = in("c").identify();
         shell("kubectl label pod b app-; kubectl delete pod c --grace-period 1 --wait=false");
@@ -113,26 +114,23 @@ public final class KubernetesCheck {
         assertThat(in("a").fateOf(c).reason()).contains("has finished");
         assertThat(in("a").endpoints()).containsExactly("127.0.0.1:7400");
         shell("remove_pod c");
-        assertThat(in("a").fateOf(c).reason()).isEqualTo("its pod c is gone");
+        assertThat(in("a").fateOf(c).reason()).contains("its pod c is gone");
+        assertThat(hasEnded(c)).isFalse();
         shell("create_pod c; report_running c 127.0.0.3");
-        assertThat(hasEnded(c)).isTrue();
+        assertThat(hasEnded(c)).isFalse();
 
-        System.out.println("A server that is behind the process's pod proves nothing.");
-        Identity fromTheFuture = new Identity(c.sandbox(), c.evidence().replace("version=", "version=99999"), "", "");
-        assertThatIOException().isThrownBy(() -> hasEnded(fromTheFuture)).withMessageContaining("is stale");
-
-        System.out.println("It does if the record was restored from a backup. A write keeps the record's labels.");
-        Peers restored = in("a");
-        RecordStore record = restored.recordOf("shop").orElseThrow();
+        System.out.println("A record that was restored from a backup shows that. A write keeps the record's labels.");
+        RestorableStore record = (RestorableStore) in("a").recordOf("shop").orElseThrow();
         shell("kubectl delete lease whatnot-shop");
         record.create("");
         shell("kubectl label lease whatnot-shop backup=no");
         assertThat(record.replace(record.read().orElseThrow(), c.sandbox())).isTrue();
+        assertThat(record.inspect().isIntact()).isTrue();
         shell(
                 "kubectl get lease --selector backup=no --output yaml | grep -vE '^ *(uid|resourceVersion):' >$work/backup;"
                         + " kubectl delete lease whatnot-shop; kubectl create --filename $work/backup");
         assertThat(record.read()).isPresent();
-        assertThat(restored.fateOf(fromTheFuture).hasEnded()).isTrue();
+        assertThat(record.inspect().isIntact()).isFalse();
     }
 
     private void mistakes() throws Exception {

@@ -39,6 +39,7 @@ enum ElasticFault implements FaultKind {
     DATABASE_SLOW(FaultyDatabase.Trouble.IS_SLOW),
     DATABASE_RESETS(FaultyDatabase.Trouble.RESETS),
     DATABASE_FAILS_OVER(FaultyDatabase.Trouble.FAILS_OVER),
+    STANDBY_LAGS(Group.DATABASE, 8, (round, random) -> new Outages(round, random).laggingStandby()),
     TABLE_EMPTIED(Group.TABLE, 4, (round, random) -> new TableAccidents(round, random).empty()),
     TABLE_COPIED(Group.TABLE, 3, (round, random) -> new TableAccidents(round, random).copy()),
     MINORITY_HAS_DATABASE(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).minorityHasDatabase()),

@@ -28,6 +28,7 @@ final class FaultyDatabase implements AutoCloseable {
     static final Pattern SERVER = Pattern.compile("//127\\.0\\.0\\.1:([0-9]+)");
 
     private static final String DATABASE = "database";
+    private static final String STANDBY = InstanceProcess.TABLE + "_standby";
 
     enum Trouble {
         /** As during a restart. */
@@ -50,6 +51,7 @@ final class FaultyDatabase implements AutoCloseable {
     private final Connection direct;
     private final List<Spell> spells = new CopyOnWriteArrayList<>();
     private final Random random;
+    private volatile boolean hasStandby;
 
     FaultyDatabase(String given, long seed) throws IOException {
         random = new Random(seed);
@@ -97,6 +99,28 @@ final class FaultyDatabase implements AutoCloseable {
             });
         }
         spells.remove(spell);
+        proxy.impose(this::adjust);
+    }
+
+    /** The standby catches up, and then falls behind again. At first it has nothing. */
+    void replicate() throws IOException {
+        run("drop table if exists " + STANDBY);
+        run("create table " + STANDBY + " as select * from " + InstanceProcess.TABLE);
+        hasStandby = true;
+    }
+
+    /** The table gets the standby's rows while nobody reaches it. Its record shows that another server has written it. */
+    void failOver() throws IOException, InterruptedException {
+        Spell down = new Spell(Trouble.REFUSES, address -> true);
+        spells.add(down);
+        proxy.impose(this::adjust);
+        TimeUnit.SECONDS.sleep(1);
+        run("delete from " + InstanceProcess.TABLE);
+        if (hasStandby) {
+            run("insert into " + InstanceProcess.TABLE + " select cluster_name, name, version,"
+                    + " replace(content, '# written in ', '# written in former-') from " + STANDBY);
+        }
+        spells.remove(down);
         proxy.impose(this::adjust);
     }
 

@@ -1,5 +1,6 @@
 package io.whatnot.node.faults.elastic;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -52,6 +53,26 @@ final class Outages {
                 .database()
                 .trouble(trouble, address -> forAll || round.sideOf(address) == side, Duration.ofSeconds(seconds));
         return (forAll ? "for all" : "for side " + side) + ", " + seconds + " s";
+    }
+
+    /** The instances of one side keep the old primary's address for a while, and a newcomer may start meanwhile. */
+    String laggingStandby() throws IOException, InterruptedException {
+        Fleet fleet = round.stage().fleet();
+        FaultyDatabase database = fleet.database();
+        boolean isFresh = random.nextBoolean();
+        if (isFresh) {
+            database.replicate();
+        }
+        Round.last(random, 1_000, 20_000);
+        database.failOver();
+        boolean hasRoom = fleet.running().size() <= round.stage().plan().instancesMax();
+        String newcomer = hasRoom && random.nextBoolean() ? fleet.start().toString() : "nobody";
+        int side = random.nextInt(2);
+        long seconds = 3L + random.nextInt(30);
+        database.trouble(
+                FaultyDatabase.Trouble.REFUSES, address -> round.sideOf(address) == side, Duration.ofSeconds(seconds));
+        return (isFresh ? "by seconds" : "by rounds") + "; " + newcomer + " starts, and side " + side
+                + " follows after " + seconds + " s";
     }
 
     /** For all instances, or for one side; if the round has a partition, that is one of its sides. */

@@ -1,0 +1,196 @@
+package io.whatnot.client.internal.peers;
+
+import io.whatnot.core.wire.ClusterSecret;
+import io.whatnot.core.wire.CurrentSecret;
+import io.whatnot.core.wire.Endpoints;
+import io.whatnot.core.wire.ListedKeys;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The TLS of an instance whose user has set no secret. Its private key never leaves the process. Its row has its certificate, and it
+ * accepts the certificates in the cluster's rows. So joining needs the right to write there, and reading gives nothing.
+ *
+ * <p>A handshake can't wait for the database. An unknown certificate is therefore refused and looked up, and its owner tries again.
+ */
+final class KeyRing implements ListedKeys {
+    private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
+    private static final Pattern CERTIFICATE = Pattern.compile(BEGIN + "([^-]*)-----END CERTIFICATE-----");
+
+    /** An instance's row may be lost, or removed while it is cut off. It is back long before this time. */
+    private static final long LINGER_MILLIS = 600_000;
+
+    /** Strangers cause at most one read in this time, after a burst. */
+    private static final long READ_MILLIS = 1_000;
+
+    private static final int BURST = 10;
+    private static final int KEYS_MAX = 4 * Instances.COUNT_MAX;
+
+    private final PeerTable table;
+    private final JdbcContext context;
+    private final String own;
+    private final CurrentSecret credentials;
+    private final SharedSecret shared;
+
+    /** The accepted certificates, each with the time until which it stays if its row goes. The least recently listed are first. */
+    private final Map<String, Long> listed = new LinkedHashMap<>();
+
+    /** The refused certificates, each with the number of reads that had begun before it was first shown. */
+    private final Map<String, Long> refused = new HashMap<>();
+
+    private long begunReads;
+
+    /** The number of the last read; 0 if it has failed. */
+    private long doneRead;
+
+    private long readAt;
+    private long limitedUntil;
+
+    /** Until then it reads often, so that it soon stops to show and to accept the {@link SharedSecret}. */
+    private long sharedUntil;
+
+    private int sign;
+    private boolean isDue;
+    private boolean isReading;
+    private boolean hasWarned;
+    private volatile int hash;
+
+    KeyRing(ClusterSecret own, PeerTable table, JdbcContext context) {
+        this.table = table;
+        this.context = context;
+        this.own = own.certificate();
+        this.credentials = new CurrentSecret(own, this);
+        this.shared = new SharedSecret(own, credentials, table);
+        this.readAt = context.now();
+        this.sharedUntil = readAt;
+        this.limitedUntil = readAt - BURST * READ_MILLIS;
+    }
+
+    CurrentSecret credentials() {
+        return credentials;
+    }
+
+    /** As PEM in one line. */
+    String ownCertificate() {
+        return own.replace('\n', ' ').strip();
+    }
+
+    static boolean hasCertificate(PeerTable.Row row) {
+        return row.content().contains(BEGIN);
+    }
+
+    /** Reads the cluster's rows, and takes their keys. */
+    List<PeerTable.Row> read() throws IOException {
+        long number = begin();
+        try {
+            List<PeerTable.Row> rows = table.readAll(Instances.ROWS_MAX);
+            take(number, rows, shared.follow(rows));
+            return rows;
+        } catch (IOException e) {
+            failed();
+            throw e;
+        }
+    }
+
+    private synchronized long begin() {
+        isDue = false;
+        readAt = context.now();
+        return ++begunReads;
+    }
+
+    private synchronized void failed() {
+        doneRead = 0;
+        isDue = true;
+    }
+
+    private synchronized void take(long number, List<PeerTable.Row> rows, String sharedCertificates) {
+        long now = context.now();
+        listed.values().removeIf(until -> now - until >= 0);
+        for (PeerTable.Row row : rows) {
+            if (!row.content().contains("PRIVATE KEY")) {
+                accept(row.content(), Endpoints.isOne(row.name()) ? now + LINGER_MILLIS : now);
+            } else if (!row.name().equals(SharedSecret.ROW) && !hasWarned) {
+                hasWarned = true;
+                context.log()
+                        .warn(
+                                "The row \"{}\" of the table of peers is ignored, because it has a private key, which every reader of the table knows. Delete it, make a new secret, and insert only its certificate.",
+                                row.name());
+            }
+        }
+        accept(sharedCertificates, now + SharedSecret.LINGER_MILLIS);
+        if (!sharedCertificates.isEmpty()) {
+            sharedUntil = now + 2 * SharedSecret.LINGER_MILLIS;
+        }
+        doneRead = number;
+        hash = listed.keySet().hashCode() + Boolean.hashCode(sharedCertificates.isEmpty());
+    }
+
+    private void accept(String text, long until) {
+        for (Matcher block = CERTIFICATE.matcher(text); block.find(); ) {
+            String certificate = block.group(1).replaceAll("\\s", "");
+            listed.remove(certificate);
+            listed.put(certificate, until);
+            refused.remove(certificate);
+            if (listed.size() > KEYS_MAX) {
+                listed.remove(listed.keySet().iterator().next());
+            }
+        }
+    }
+
+    @Override
+    public synchronized Verdict verdictOn(String certificate) {
+        Long until = listed.get(certificate);
+        if (until != null) {
+            if (context.now() - until >= 0) {
+                readSoon(); // its row may be gone
+            }
+            return Verdict.LISTED;
+        }
+        if (refused.size() >= Instances.COUNT_MAX) {
+            refused.clear();
+        }
+        long before = refused.computeIfAbsent(certificate, first -> begunReads);
+        readSoon();
+        return doneRead > before ? Verdict.NOT_LISTED : Verdict.UNKNOWN;
+    }
+
+    int hash() {
+        return hash;
+    }
+
+    /** See {@link io.whatnot.core.embedded.Directory#followKeys}. */
+    synchronized void follow(int nextSign) {
+        boolean awaitsEnd = context.now() - sharedUntil < 0 && context.now() - readAt >= SharedSecret.POLL_MILLIS;
+        if (isDue || nextSign != sign || awaitsEnd) {
+            sign = nextSign;
+            readSoon();
+        }
+    }
+
+    private void readSoon() {
+        isDue = true;
+        long now = context.now();
+        if (!isReading && now - limitedUntil >= 0) {
+            limitedUntil = Math.max(limitedUntil, now - BURST * READ_MILLIS) + READ_MILLIS;
+            context.threads().execute(this::readInBackground);
+            isReading = true;
+        }
+    }
+
+    private void readInBackground() {
+        try {
+            read();
+        } catch (IOException e) {
+            context.log().debug("the keys can't be read", e); // the leader reports an outage
+        } finally {
+            synchronized (this) {
+                isReading = false;
+            }
+        }
+    }
+}

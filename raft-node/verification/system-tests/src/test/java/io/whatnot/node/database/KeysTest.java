@@ -1,0 +1,103 @@
+package io.whatnot.node.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.TlsServerCredentials;
+import io.whatnot.client.internal.peers.JdbcDirectory;
+import io.whatnot.core.wire.ClusterSecret;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Test;
+
+/** Whose certificates an instance accepts. */
+final class KeysTest extends Directories {
+    private final DatabaseLink link = new DatabaseLink(database.pool());
+    private final JdbcDirectory instance = open(link.source);
+    private final ClusterSecret other = ClusterSecret.create("shop");
+
+    private void handshake(ClusterSecret peer) throws CertificateException {
+        X509Certificate shown = (X509Certificate) CertificateFactory.getInstance("X.509")
+                .generateCertificate(new ByteArrayInputStream(peer.certificate().getBytes(StandardCharsets.US_ASCII)));
+        TlsServerCredentials port = (TlsServerCredentials) instance.secret().forPeers();
+        ((X509TrustManager) port.getTrustManagers().get(0)).checkClientTrusted(new X509Certificate[] {shown}, "EC");
+    }
+
+    private void insert(String name, String content) throws Exception {
+        instance.endpoints();
+        database.run("insert into TABLE values ('shop', '" + name + "', 1, '" + content + "')");
+    }
+
+    @Test
+    void aKeyCountsWhileItHasARow() throws Exception {
+        insert("operator anna", other.certificate().replace("\n", "\r\n"));
+
+        assertThatThrownBy(() -> handshake(other)).hasMessageContaining("is new");
+        await().ignoreExceptions().untilAsserted(() -> handshake(other));
+
+        database.run("delete from TABLE where name = 'operator anna'");
+        await().untilAsserted(() -> assertThatThrownBy(() -> handshake(other)).hasMessageContaining("is not in"));
+    }
+
+    @Test
+    void theKeyOfAnInstanceOutlastsTheLossOfItsRowButNotForEver() throws Exception {
+        insert("127.0.0.1:7402", "1 0 " + other.certificate());
+        instance.endpoints();
+        database.run("delete from TABLE");
+
+        instance.endpoints();
+        handshake(other);
+
+        skip(Duration.ofMinutes(10));
+        instance.endpoints();
+        assertThatThrownBy(() -> handshake(other)).hasMessageStartingWith("its certificate");
+    }
+
+    @Test
+    void aRowWithAPrivateKeyGivesNoAccess() throws Exception {
+        insert("operator anna", other.text());
+
+        instance.endpoints();
+
+        assertThatThrownBy(() -> handshake(other)).hasMessageStartingWith("its certificate");
+        assertThat(warnings()).singleElement().asString().contains("operator anna", "private key");
+    }
+
+    @Test
+    void strangersCauseFewReads() throws Exception {
+        instance.endpoints();
+        int before = link.statements.get();
+        long begun = System.nanoTime();
+
+        for (int i = 0; i < 300; i++) {
+            assertThatThrownBy(() -> handshake(ClusterSecret.create("shop"))).hasMessageStartingWith("its certificate");
+        }
+
+        assertThat((long) link.statements.get() - before)
+                .isLessThanOrEqualTo(
+                        12 + Duration.ofNanos(System.nanoTime() - begun).toSeconds());
+    }
+
+    @Test
+    void theSecretOfRelease06CountsOnlyWhileAnInstanceOfItIsListed() throws Exception {
+        insert("127.0.0.1:7402", "1 0");
+        insert("secret", other.text());
+        instance.endpoints();
+        handshake(other);
+
+        database.run("delete from TABLE where name = '127.0.0.1:7402'");
+        instance.endpoints();
+        assertThat(database.column("name", "1 = 1")).containsExactly(OWN);
+        handshake(other); // another instance may not have noticed yet
+
+        skip(Duration.ofSeconds(20));
+        instance.endpoints();
+        assertThatThrownBy(() -> handshake(other)).hasMessageStartingWith("its certificate");
+    }
+}
