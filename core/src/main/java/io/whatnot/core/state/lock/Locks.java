@@ -40,6 +40,7 @@ public final class Locks {
     private final Queues queues;
     private final Queues queuesOfHolders;
     private final Backlog backlog;
+    private final GrantRule rule = new GrantRule(this);
     private OrderedMap<LeaseId, Lease> leases;
     private OrderedMap<String, OrderedMap<LeaseId, Boolean>> byNamespace;
     private OrderedMap<Long, WaitingRequest> waiting;
@@ -142,7 +143,7 @@ public final class Locks {
 
     /** Returns a view that decides which requests must wait. */
     public GrantRule rule() {
-        return new GrantRule(this);
+        return rule;
     }
 
     /** Returns a view for looking up the current holders, queues and blockers. */
