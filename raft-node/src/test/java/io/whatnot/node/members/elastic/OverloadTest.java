@@ -48,22 +48,12 @@ final class OverloadTest {
                 (double) world.platformCalls / instances);
     }
 
-    /** The work of one run depends on who is elected. */
-    private static Work meanWhenSlow(int instances, boolean hasDatabase) {
-        Work one = scaleDown(instances, hasDatabase, SLOW_MILLIS, 1);
-        Work two = scaleDown(instances, hasDatabase, SLOW_MILLIS, 2);
-        return new Work(
-                (one.messages + two.messages) / 2,
-                Math.max(one.connections, two.connections),
-                (one.platformCalls + two.platformCalls) / 2);
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void workGrowsLinearlyAndTheDataSurvives(boolean hasDatabase) {
-        Work few = meanWhenSlow(10, hasDatabase);
-        Work many = meanWhenSlow(100, hasDatabase);
-        Work quick = scaleDown(100, hasDatabase, 0, 1);
+        Work few = scaleDown(10, hasDatabase, SLOW_MILLIS, 2);
+        Work many = scaleDown(100, hasDatabase, SLOW_MILLIS, 2);
+        Work quick = scaleDown(100, hasDatabase, 0, 2);
 
         assertThat(many.messages).isLessThan(1.5 * few.messages).isLessThan(quick.messages);
         assertThat(many.connections).as("the members of two configurations").isLessThan(14);
