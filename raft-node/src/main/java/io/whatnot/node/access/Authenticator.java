@@ -81,7 +81,9 @@ public final class Authenticator {
     public void requireCertificate(@Nullable SSLSession session) throws TokenException {
         if (certificate(session) == null) {
             throw new TokenException("this node needs a client certificate for everything but health checks, because"
-                    + " tls.clients is required. Send a certificate of an authority that the node accepts");
+                    + (gatekeeper.hasSecret()
+                            ? " it has a secret. Send its key and certificate; see docs/servers/security.md"
+                            : " tls.clients is required. Send a certificate of an authority that the node accepts"));
         }
     }
 

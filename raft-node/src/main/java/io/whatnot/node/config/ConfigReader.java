@@ -472,12 +472,19 @@ public final class ConfigReader {
                             + " withNodeSetting(\"insecure\", \"true\") on the builder");
                     return;
                 }
+                if (!values.text(Setting.TLS_CERTIFICATE).isEmpty()) {
+                    problems.add(raw.origin() + ": other machines can connect to " + endpoint
+                            + ", but the node does not have both TLS and access control. Also set access.administrators, or replace"
+                            + " the settings below tls by the variable WHATNOT_SECRET (docs/servers/security.md)");
+                    return;
+                }
                 problems.add(raw.origin() + ": other machines can connect to " + endpoint
                         + ", but the node has neither a secret nor both TLS and access control. Put the output of \"whatnot secret "
                         + values.text(Setting.CLUSTER)
                         + "\" into the variable WHATNOT_SECRET of all nodes and clients, or set"
                         + " tls.certificate and access.administrators (docs/servers/security.md), or use 127.0.0.1 or [::1], or set"
                         + " insecure to true if your network is closed to strangers");
+                return;
             }
         }
     }

@@ -2,6 +2,7 @@ package io.whatnot.node.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The problems of a configuration. Their number and length are bounded, because a wrong file can be anything. */
 final class Problems {
@@ -10,11 +11,16 @@ final class Problems {
     /** A longer message loses its middle. It begins with the place, and ends with the solution. */
     private static final int HALF_LENGTH_MAX = 750;
 
+    /** A key that was given in the place of a file's name, or of a flag. */
+    private static final Pattern KEY = Pattern.compile("(?s)-*BEGIN[A-Z ]*PRIVATE KEY(.*END[A-Z ]*-+|.*)");
+
+    private static final String HIDDEN = "(a private key; the text of a secret belongs in the variable WHATNOT_SECRET)";
+
     private final List<String> messages = new ArrayList<>();
 
     void add(String message) {
         if (messages.size() < COUNT_MAX) {
-            messages.add(shortened(message).replaceAll("\\p{Cc}", "?"));
+            messages.add(shortened(KEY.matcher(message).replaceAll(HIDDEN)).replaceAll("\\p{Cc}", "?"));
         }
     }
 

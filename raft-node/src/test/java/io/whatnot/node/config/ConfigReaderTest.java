@@ -649,7 +649,7 @@ final class ConfigReaderTest {
         assertThat(read(GOOD + tls + "access: {administrators: \"ada, ben\"}\n" + open)
                         .access())
                 .isEqualTo(new NodeConfig.Access(List.of("ada", "ben"), null, null, null));
-        assertThat(problem(tls + open)).contains("has neither a secret nor both TLS and access control");
+        assertThat(problem(tls + open)).contains("does not have both TLS and access control");
         assertThat(problem("tls: {certificate: c.pem, key: c.key}\n")).startsWith("tls.authorities is not set");
         assertThat(problem("tls: {clients: required}\n")).contains("tls.clients is required, but tls.certificate");
         assertThat(problem("access: {administrators: ada}\n")).contains("but tls.certificate is not");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whatnot.core.wire.ClusterSecret;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,18 @@ final class SecretSettingTest {
         Map<String, String> settings = new HashMap<>(Map.of("cluster", "shop", "endpoint", "192.0.2.1:7400"));
         settings.putAll(more);
         return InstanceSettings.read(settings, Path.of("unused"));
+    }
+
+    @Test
+    void aServerHasItFromItsVariableAndNoErrorShowsAMisplacedOne() throws ConfigException {
+        String text = ClusterSecret.create("whatnot").text();
+        List<String> flags = List.of("--node=n1", "--data=there", "--nodes=n1=10.0.0.1:7400/10.0.0.1:7401");
+        assertThat(ConfigReader.read(flags, Map.of("WHATNOT_SECRET", text)).secret())
+                .isNotNull();
+
+        assertThatThrownBy(() -> ConfigReader.read(List.of("--tls.secret", text), Map.of("WHATNOT_NODE", text)))
+                .hasMessageContaining("belongs in the variable WHATNOT_SECRET")
+                .hasMessageNotContaining(text.lines().toList().get(1).substring(0, 50));
     }
 
     @Test

@@ -329,7 +329,7 @@ public final class AccessCommands {
                 return 0;
             }
             if (!who.accessControl()) {
-                out.println("this cluster has no access control: everybody may do everything"
+                out.println("this cluster has no access control: everybody whom it lets in may do everything"
                         + (who.user().isEmpty() ? "" : "; your certificate names you " + who.user()));
             } else {
                 out.println(who.user() + ", with "

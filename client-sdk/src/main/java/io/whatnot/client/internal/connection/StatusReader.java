@@ -18,11 +18,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -77,7 +79,14 @@ public final class StatusReader {
             }
         }
         List<NodeStatus> all = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
         for (Map.Entry<String, CompletableFuture<V1.StatusReply>> entry : asked.entrySet()) {
+            boolean isRepeated = reply(entry.getValue())
+                    .filter(status -> !seen.add(status.getCluster() + " " + status.getNode()))
+                    .isPresent();
+            if (isRepeated && !endpoints.contains(entry.getKey())) {
+                continue; // the caller has named this member in another way, such as 127.0.0.1
+            }
             all.add(reply(entry.getValue())
                     .map(status -> status(entry.getKey(), status))
                     .orElseGet(() -> silent(entry.getKey(), names.getOrDefault(entry.getKey(), ""), entry.getValue())));
@@ -129,7 +138,10 @@ public final class StatusReader {
     /** An instance refuses a new key while it looks for it in its table. */
     private CompletableFuture<V1.StatusReply> ask(String endpoint, int attempts) {
         return askOnce(endpoint).exceptionallyCompose(failure -> {
-            if (attempts == 1 || GrpcFailures.of(failure).reason() != StreamFailure.Reason.OWN_CERTIFICATE_UNCHECKED) {
+            StreamFailure.Reason reason = GrpcFailures.of(failure).reason();
+            if (attempts == 1
+                    || (reason != StreamFailure.Reason.OWN_CERTIFICATE_UNCHECKED
+                            && reason != StreamFailure.Reason.OWN_CERTIFICATE_REFUSED)) {
                 return CompletableFuture.failedFuture(failure);
             }
             CompletableFuture<String> paused = new CompletableFuture<>();

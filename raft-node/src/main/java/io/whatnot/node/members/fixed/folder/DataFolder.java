@@ -206,7 +206,7 @@ public final class DataFolder implements ReplicaStore {
         }
         if (!options.logOnDisk()) {
             throw new IOException("the data folder " + options.folder()
-                    + " has a log on disk, but raft.log is memory, so the log would be lost. Set raft.log to"
+                    + " has a log on disk, but raft.log is memory, which is the default without listen.etcd, so the log would be lost. Set raft.log to"
                     + " rocksdb. To change to memory, remove " + logFolder.path() + " before you start the node");
         }
     }
