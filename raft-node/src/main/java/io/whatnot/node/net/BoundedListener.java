@@ -155,7 +155,7 @@ public final class BoundedListener implements AutoCloseable {
                 .group(loops, Reception.keepingLoops());
     }
 
-    /** @param lacksSecret whether the node has yet to learn its secret, so that failed handshakes need no word */
+    /** @param hasListOfKeys whether a first handshake may fail in a healthy cluster */
     ChannelFactory<ServerChannel> receiving(@Nullable SslContext tls, boolean speaksPlain, boolean hasListOfKeys) {
         Reception reception =
                 new Reception(new FailedHandshakes(whose, hasListOfKeys), tls, loops, placement, speaksPlain);

@@ -1,6 +1,7 @@
 package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -14,6 +15,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +28,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +39,7 @@ import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -111,10 +117,37 @@ final class ElasticPropertiesTest {
                 .run(context -> {
                     context.getBean(NamespaceManager.class).namespace("shop").put("/x", Value.of("1"));
                     assertThat(new JdbcTemplate(database).queryForList("select name from whatnot_peers", String.class))
-                            .contains("record", "secret");
+                            .contains("record");
                 });
 
         assertThat(hadManager).containsExactly(false);
+    }
+
+    /** It has the name of Spring Boot's class. */
+    private static final class JdbcContainerConnectionDetails implements ConnectionDetails {}
+
+    @Test
+    void theFirstStartInAContainerOfTheTestNeedsNoFence() throws SQLException {
+        System.setProperty("h2.bindAddress", "127.0.0.1");
+        Server server = Server.createTcpServer("-tcpPort", "0", "-tcpDaemon").start();
+        try (Connection keeper = DriverManager.getConnection("jdbc:h2:mem:contained")) {
+            // A host that the rule for loopback does not know.
+            String url = "jdbc:h2:tcp://LOCALHOST:" + server.getPort() + "/mem:contained";
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(WhatnotAutoConfiguration.class))
+                    .withPropertyValues(
+                            "whatnot.cluster=shop",
+                            "whatnot.peers.jdbc=true",
+                            "whatnot.peers.host=127.0.0.1",
+                            "whatnot.peers.fence-after=10m")
+                    .withBean(DataSource.class, () -> new DriverManagerDataSource(url))
+                    .withBean(JdbcContainerConnectionDetails.class, JdbcContainerConnectionDetails::new)
+                    .run(context -> await().until(() ->
+                            context.getBean(NamespaceManager.class).readiness().isReady()));
+            assertThat(keeper.isValid(1)).isTrue();
+        } finally {
+            server.stop();
+        }
     }
 
     @Test

@@ -59,6 +59,13 @@ record Dialect(String product, String url) {
                 : "?";
     }
 
+    /** Selects the addresses from which this user is connected to this database. */
+    String clients() {
+        return isPostgres()
+                ? "select distinct client_addr from pg_stat_activity where datname = current_database() and usename = current_user and client_addr is not null"
+                : "select distinct substring_index(host, ':', 1) from information_schema.processlist where db = database() and host like '%:%'";
+    }
+
     /** In MySQL: selects one of the table's times, in seconds. */
     String timeOf(String column, String table) {
         int dot = table.indexOf('.');

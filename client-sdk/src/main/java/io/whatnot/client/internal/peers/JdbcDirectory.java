@@ -93,7 +93,7 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
         record.lookFirst();
         neighbours.uses(table.dialect());
         String content = nonce + " " + peerPort + (isOutsider ? OUTSIDER : "")
-                + (keys == null ? "" : " " + keys.ownCertificate());
+                + (keys == null ? " without-key" : " " + keys.ownCertificate());
         boolean wasMissing = !table.overwrite(endpoint, content);
         if (wasMissing && !table.insert(endpoint, content) && !table.overwrite(endpoint, content)) {
             throw table.wrongKey();
@@ -102,10 +102,19 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
         Map<String, Entry> entries = new LinkedHashMap<>();
         (keys == null ? table.readAll(Instances.ROWS_MAX) : keys.read())
                 .stream()
-                        .filter(row -> Endpoints.isOne(row.name()))
+                        .filter(JdbcDirectory::isOfInstance)
                         .forEach(row -> entries.put(Endpoints.checked(row.name()), entryOf(row)));
         entries.put(endpoint, new Entry(0, peerPort, isOutsider));
         return new Listing(entries, wasMissing);
+    }
+
+    /** An operator's row may have a name such as {@code ticket:4711}. */
+    static boolean isOfInstance(PeerTable.Row row) {
+        return Endpoints.isOne(row.name()) && !row.content().strip().startsWith("-----BEGIN");
+    }
+
+    static boolean isOfRelease06(PeerTable.Row row) {
+        return row.content().matches("(-?[0-9]+ [0-9]+( outsider)?)?");
     }
 
     private static Entry entryOf(PeerTable.Row row) {

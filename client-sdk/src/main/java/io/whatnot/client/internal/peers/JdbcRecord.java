@@ -106,7 +106,7 @@ final class JdbcRecord implements RestorableStore {
         if (row == null) {
             String now = context.now() - refusedAt < REFUSAL_MILLIS ? "" : table.incarnation();
             withoutRecord = now;
-            return new Reading(null, now, false, neighbours.ports(table.dialect()));
+            return new Reading(null, now, false, neighbours.ports(table));
         }
         Stamp now = Stamp.parse(row.evidence());
         Stamp then = Stamp.in(row.content());
@@ -123,7 +123,7 @@ final class JdbcRecord implements RestorableStore {
                 new Version(Stamp.textOf(row.content()), tag),
                 now.incarnation(),
                 isIntact,
-                isIntact ? null : neighbours.ports(table.dialect()));
+                isIntact ? null : neighbours.ports(table));
     }
 
     /** Nobody can have waited for the fence since. That is all that is known of a database which gives no evidence. */

@@ -2,7 +2,6 @@ package io.whatnot.client.internal.peers;
 
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.CurrentSecret;
-import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.ListedKeys;
 import java.io.IOException;
 import java.util.HashMap;
@@ -19,8 +18,8 @@ import java.util.regex.Pattern;
  * <p>A handshake can't wait for the database. An unknown certificate is therefore refused and looked up, and its owner tries again.
  */
 final class KeyRing implements ListedKeys {
-    private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
-    private static final Pattern CERTIFICATE = Pattern.compile(BEGIN + "([^-]*)-----END CERTIFICATE-----");
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----");
 
     /** An instance's row may be lost, or removed while it is cut off. It is back long before this time. */
     private static final long LINGER_MILLIS = 600_000;
@@ -65,7 +64,7 @@ final class KeyRing implements ListedKeys {
         this.context = context;
         this.own = own.certificate();
         this.credentials = new CurrentSecret(own, this);
-        this.shared = new SharedSecret(own, credentials, table);
+        this.shared = new SharedSecret(own, credentials, table, context.log());
         this.readAt = context.now();
         this.sharedUntil = readAt;
         this.limitedUntil = readAt - BURST * READ_MILLIS;
@@ -78,10 +77,6 @@ final class KeyRing implements ListedKeys {
     /** As PEM in one line. */
     String ownCertificate() {
         return own.replace('\n', ' ').strip();
-    }
-
-    static boolean hasCertificate(PeerTable.Row row) {
-        return row.content().contains(BEGIN);
     }
 
     /** Reads the cluster's rows, and takes their keys. */
@@ -113,7 +108,7 @@ final class KeyRing implements ListedKeys {
         listed.values().removeIf(until -> now - until >= 0);
         for (PeerTable.Row row : rows) {
             if (!row.content().contains("PRIVATE KEY")) {
-                accept(row.content(), Endpoints.isOne(row.name()) ? now + LINGER_MILLIS : now);
+                accept(row.content(), JdbcDirectory.isOfInstance(row) ? now + LINGER_MILLIS : now);
             } else if (!row.name().equals(SharedSecret.ROW) && !hasWarned) {
                 hasWarned = true;
                 context.log()
@@ -123,16 +118,16 @@ final class KeyRing implements ListedKeys {
             }
         }
         accept(sharedCertificates, now + SharedSecret.LINGER_MILLIS);
-        if (!sharedCertificates.isEmpty()) {
+        if (shared.isInTable()) {
             sharedUntil = now + 2 * SharedSecret.LINGER_MILLIS;
         }
         doneRead = number;
-        hash = listed.keySet().hashCode() + Boolean.hashCode(sharedCertificates.isEmpty());
+        hash = listed.keySet().hashCode() + Boolean.hashCode(shared.isInTable());
     }
 
     private void accept(String text, long until) {
         for (Matcher block = CERTIFICATE.matcher(text); block.find(); ) {
-            String certificate = block.group(1).replaceAll("\\s", "");
+            String certificate = block.group(1).replaceAll("\\\\+[nrt]|\\s", "");
             listed.remove(certificate);
             listed.put(certificate, until);
             refused.remove(certificate);

@@ -1,6 +1,7 @@
 package io.whatnot.client.internal.peers;
 
 import io.whatnot.core.wire.Endpoints;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -42,8 +43,8 @@ final class Neighbours {
 
     /** Their ports; null if they can be anywhere. */
     @Nullable
-    Set<Integer> ports(Dialect database) {
-        String url = database.url();
+    Set<Integer> ports(PeerTable table) throws IOException {
+        String url = table.dialect().url();
         if (isOfTest || IN_PROCESS.matcher(url).matches()) {
             return OF_PROCESS.entrySet().stream()
                     .filter(each ->
@@ -52,8 +53,9 @@ final class Neighbours {
                     .map(each -> Endpoints.port(each.getKey().endpoint))
                     .collect(Collectors.toSet());
         }
-        boolean isServer =
-                Endpoints.isLoopback(endpoint) && ON_LOOPBACK.matcher(url).matches();
+        boolean isServer = OwnAddress.isUsualOnLoopback(endpoint)
+                && ON_LOOPBACK.matcher(url).matches()
+                && !table.hasSeveralMachines();
         Map<Integer, Boolean> running = isServer || IN_FILE.matcher(url).matches() ? lock.running() : null;
         if (running == null) {
             return null;

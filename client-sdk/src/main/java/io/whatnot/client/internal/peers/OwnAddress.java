@@ -65,6 +65,12 @@ final class OwnAddress {
                         null));
     }
 
+    /** Whether {@link #takenPorts} finds the instances that are set up like this one. Those with addresses of their own may be anywhere. */
+    static boolean isUsualOnLoopback(String endpoint) {
+        int port = Endpoints.port(endpoint);
+        return endpoint.matches("(127\\.0\\.0\\.1|localhost|\\[::1]):.*") && port >= PORT_MIN && port < PORT_MAX;
+    }
+
     /** The first of each pair of ports in which an instance may listen. */
     static Set<Integer> takenPorts(String host) {
         return IntStream.iterate(PORT_MIN, port -> port < PORT_MAX, port -> port + 2)

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The rows of one cluster in the table. No statement reads a clock. */
 final class PeerTable {
     private static final int ATTEMPTS = 3;
+    private static final int CONTENT_MAX = 64 << 10;
     private static final int TEXTS_MAX = 5_000;
     private static final Pattern SCHEMA = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
@@ -78,7 +79,7 @@ final class PeerTable {
     }
 
     private String selection(String evidence, String rest) {
-        return "select cluster_name, name, version, content, " + evidence + " from " + table
+        return "select cluster_name, name, version, left(content, " + CONTENT_MAX + "), " + evidence + " from " + table
                 + " where cluster_name = ? " + rest;
     }
 
@@ -244,6 +245,16 @@ final class PeerTable {
     /** See {@link Dialect#incarnation}; empty if the database does not tell. */
     String incarnation() throws IOException {
         return String.join("", texts(dialect -> "select " + dialect.incarnation(table)));
+    }
+
+    /** Whether the database has clients on several machines, as one behind a tunnel has. */
+    boolean hasSeveralMachines() throws IOException {
+        return (dialect().isPostgres() || dialect().isMySql())
+                && texts(Dialect::clients).stream()
+                                .map(address -> address.matches("localhost|::1|127\\..*") ? "" : address)
+                                .distinct()
+                                .count()
+                        > 1;
     }
 
     /** In MySQL: when a row of the table was last changed, in seconds; the highest number if that is unknown. */

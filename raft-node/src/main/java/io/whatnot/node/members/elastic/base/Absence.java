@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param usesOtherTable whether it has looked for this instance there in vain
  */
 public record Absence(Reason reason, String text, @Nullable Report ignored, boolean usesOtherTable) {
-    /** @param hasKeys whether the instances accept the keys in their table */
+    /** With keys in the table, an instance that refuses this one has looked for it in another table. */
     public static Absence of(Throwable failure, boolean hasKeys) {
         Reason reason = StreamFailure.reasonOf(failure);
         return new Absence(reason, Loop.reason(failure), null, hasKeys && reason == Reason.OWN_CERTIFICATE_REFUSED);

@@ -119,8 +119,9 @@ public record ClusterRecord(
             }
         } catch (TextFormat.ParseException | IllegalArgumentException e) {
             throw new IOException(
-                    "the cluster's record is damaged (" + e.getMessage() + "). Delete it while the cluster has a"
-                            + " leader, which writes it again, or when no instance has run for the longest ttl of a session",
+                    "the cluster's record is damaged (" + e.getMessage()
+                            + "). Delete it: it is the row \"record\" of the table of peers, or the Kubernetes Lease."
+                            + " A leader writes it again. Without one, the next cluster may begin with lower tokens",
                     e);
         }
         throw new IOException("the cluster's record has format " + stored.getFormat() + ", and this version of"

@@ -13,6 +13,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Objects;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,8 @@ final class KeysTest extends Directories {
     private void handshake(ClusterSecret peer) throws CertificateException {
         X509Certificate shown = (X509Certificate) CertificateFactory.getInstance("X.509")
                 .generateCertificate(new ByteArrayInputStream(peer.certificate().getBytes(StandardCharsets.US_ASCII)));
-        TlsServerCredentials port = (TlsServerCredentials) instance.secret().forPeers();
+        TlsServerCredentials port =
+                (TlsServerCredentials) Objects.requireNonNull(instance.secret()).forPeers();
         ((X509TrustManager) port.getTrustManagers().get(0)).checkClientTrusted(new X509Certificate[] {shown}, "EC");
     }
 
@@ -70,6 +72,19 @@ final class KeysTest extends Directories {
     }
 
     @Test
+    void aDamagedSecretHindersNothing() throws Exception {
+        open(database.pool(), "mail", OWN).endpoints();
+        database.run("insert into TABLE values ('shop', 'secret', 1, 'sesame'), ('shop', '127.0.0.1:7402', 1, '1 0')");
+        insert(
+                "ticket:4711",
+                other.certificate().replace("\n", database.kind == TestDatabase.Kind.MYSQL ? "\\\\n" : "\\n"));
+
+        assertThat(instance.endpoints()).containsExactlyInAnyOrder(OWN, "127.0.0.1:7402");
+        handshake(other);
+        assertThat(warnings()).singleElement().asString().contains("is ignored").doesNotContain("sesame");
+    }
+
+    @Test
     void strangersCauseFewReads() throws Exception {
         instance.endpoints();
         int before = link.statements.get();
@@ -88,6 +103,10 @@ final class KeysTest extends Directories {
     void theSecretOfRelease06CountsOnlyWhileAnInstanceOfItIsListed() throws Exception {
         insert("127.0.0.1:7402", "1 0");
         insert("secret", other.text());
+        instance.endpoints();
+        assertThatThrownBy(() -> handshake(other)).as("from a dump").hasMessageStartingWith("its certificate");
+
+        database.run("update TABLE set version = 2 where name = '127.0.0.1:7402'");
         instance.endpoints();
         handshake(other);
 

@@ -6,8 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.core.embedded.RestorableStore;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** What the table proves of its record. */
 final class RecordEvidenceTest extends Directories {
@@ -46,7 +50,7 @@ final class RecordEvidenceTest extends Directories {
         RestorableStore.Reading reading = atNextStart();
 
         assertOnlyH2Doubts(reading);
-        assertThat(reading.version().text()).isEqualTo("ended\n");
+        assertThat(Objects.requireNonNull(reading.version()).text()).isEqualTo("ended\n");
     }
 
     @Test
@@ -73,6 +77,36 @@ final class RecordEvidenceTest extends Directories {
         database.run("update TABLE set content = 'ended' where name = 'record'");
 
         assertThat(atNextStart().isIntact()).isFalse();
+    }
+
+    /** Others like it may have any port, and another temporary folder. */
+    @Test
+    @Tag("database")
+    @EnabledIfSystemProperty(named = "database.url", matches = ".+")
+    void instancesCanBeAnywhereIfThisOneHasAnAddressOfItsOwn() throws Exception {
+        database.run("delete from TABLE");
+
+        for (String address : List.of("127.0.0.1:18400", "127.0.0.2:7400")) {
+            assertThat(recordOf(open(database.pool(), "shop", address))
+                            .inspect()
+                            .neighbours())
+                    .isNull();
+        }
+    }
+
+    /** The instance is on loopback, but its database may be that of other machines, through a tunnel. */
+    @Test
+    @Tag("database")
+    @Tag("postgresql")
+    @EnabledIfSystemProperty(named = "database.url", matches = "jdbc:postgresql.*")
+    void instancesCanBeAnywhereIfTheDatabaseHasClientsElsewhere() throws Exception {
+        database.run("delete from TABLE");
+        assertThat(atNextStart().neighbours()).isNotNull();
+        DatabaseLink link = new DatabaseLink(database.pool());
+        link.interceptor = (connection, sql) ->
+                sql.contains("pg_stat_activity") ? sql + " union select cast('192.0.2.1' as inet)" : sql;
+
+        assertThat(recordOf(open(link.source)).inspect().neighbours()).isNull();
     }
 
     @Test
