@@ -44,7 +44,8 @@ final class ContainerCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final DockerClient docker = DockerClientFactory.instance().client();
-    private final GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop);
+    private final GrpcWire wire = new GrpcWire(
+            endpoint -> PeerChannels.open(endpoint, ClusterSecret.parse(SECRET).toNodes()), PeerChannels::callingLoop);
     private final Network network;
     private final List<String> addresses;
     private final List<GenericContainer<?>> nodes = new ArrayList<>();
