@@ -1,9 +1,8 @@
 package io.whatnot.spring.cache;
 
-import io.whatnot.cache.internal.SourceAge;
 import org.jspecify.annotations.Nullable;
 
-/** When the thread's web request began. The persistence context of {@code open-in-view} is no older. */
+/** When the thread's web request began. The persistence context of {@code open-in-view} is no older. Each request uses this class, so it needs nothing of the optional caches. */
 public final class RequestStart implements AutoCloseable {
     private static final ThreadLocal<@Nullable Long> NANOS = new ThreadLocal<>();
 
@@ -16,10 +15,9 @@ public final class RequestStart implements AutoCloseable {
         }
     }
 
-    /** Unknown outside of requests, and in their asynchronous parts. */
-    static SourceAge ofThread() {
-        Long nanos = NANOS.get();
-        return nanos == null ? SpringReason.OPEN_SESSION.asAge() : new SourceAge.Since(nanos);
+    /** Null outside of requests, and in their asynchronous parts. */
+    static @Nullable Long nanos() {
+        return NANOS.get();
     }
 
     @Override

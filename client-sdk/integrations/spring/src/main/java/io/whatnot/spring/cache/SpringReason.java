@@ -48,4 +48,10 @@ public enum SpringReason implements Reason {
     public SourceAge asAge() {
         return new SourceAge.Unknown(this);
     }
+
+    /** That of a persistence context which stays open for the thread's web request. */
+    static SourceAge ageOfRequest() {
+        Long nanos = RequestStart.nanos();
+        return nanos == null ? OPEN_SESSION.asAge() : new SourceAge.Since(nanos);
+    }
 }
