@@ -18,5 +18,7 @@ enum Budget {
     TAKEOVERS,
     /** A member is sealed by a taker that has read an old version, or that dies before it writes. */
     STRAY_SEALS,
-    CLEAN_ENDS
+    CLEAN_ENDS,
+    /** A leader sends entries that count as committed when they arrive. That may be at any later time, and no answer returns. */
+    EARLY_COMMITS
 }

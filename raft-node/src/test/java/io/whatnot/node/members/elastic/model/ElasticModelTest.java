@@ -5,6 +5,7 @@ import static io.whatnot.node.members.elastic.model.Bounds.withoutRecord;
 import static io.whatnot.node.members.elastic.model.Budget.CHANGES;
 import static io.whatnot.node.members.elastic.model.Budget.CLEAN_ENDS;
 import static io.whatnot.node.members.elastic.model.Budget.CRASHES;
+import static io.whatnot.node.members.elastic.model.Budget.EARLY_COMMITS;
 import static io.whatnot.node.members.elastic.model.Budget.ELECTIONS;
 import static io.whatnot.node.members.elastic.model.Budget.LONG_TTLS;
 import static io.whatnot.node.members.elastic.model.Budget.ORDERS;
@@ -46,6 +47,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p><b>No proof, in a takeover without loss.</b> The old generation commits nothing that the new one lacks. The old
  * leader answers stale reads if it asks only half of a joint configuration.
  *
+ * <p><b>Early commits.</b> What a follower commits on arrival is never lost, and no read misses it. One such message is on its way
+ * at a time. {@code AmnesiaModelTest} has the leader that may lose an entry which it has sent.
+ *
  * <p><b>False proof.</b> The newer generation has the higher epoch, and so the higher tokens. A lock can have two
  * holders even with all rules.
  */
@@ -58,7 +62,22 @@ class ElasticModelTest {
         Bounds promotion = alone.with(1, CHANGES);
         Bounds longTtl = alone.with(1, REQUESTS).with(1, LONG_TTLS);
         Bounds lateOrder = withoutRecord(2, 1).with(1, CHANGES).with(1, ORDERS).withLearners();
+        Bounds early = withoutRecord(3, 3).with(1, REQUESTS).with(1, EARLY_COMMITS);
         return switch (rule) {
+            case EARLY_NEEDS_A_MAJORITY -> lost(withoutRecord(5, 5).with(1, ELECTIONS));
+            case EARLY_ONLY_FOR_VOTERS ->
+                lost(withoutRecord(4, 3).with(1, ELECTIONS).withLearners());
+            case EARLY_ONLY_IN_OWN_TERM -> lost(withoutRecord(3, 3).with(3, ELECTIONS));
+            case EARLY_ONLY_BETWEEN_CHANGES ->
+                new Need(
+                        Promise.ONE_GENERATION_COMMITS,
+                        withRecord(3, 3)
+                                .with(1, CHANGES)
+                                .with(1, TAKEOVERS)
+                                .with(1, REQUESTS)
+                                .with(1, EARLY_COMMITS));
+            case READ_AWAITS_EARLY_COMMITS -> new Need(Promise.READS_ARE_CURRENT, early);
+            case READ_HAS_THE_FOLLOWERS_TERM -> new Need(Promise.READS_ARE_CURRENT, early.with(1, ELECTIONS));
             case NEW_ID ->
                 new Need(
                         Promise.NOTHING_LOST,
@@ -120,6 +139,10 @@ class ElasticModelTest {
             case END_KEEPS_TTL_OF_HOLDERS, END_KEEPS_TTL_UNLESS_SERVING ->
                 new Need(Promise.TTL_IS_KEPT, longTtl.with(1, CLEAN_ENDS).with(1, TAKEOVERS));
         };
+    }
+
+    private static Need lost(Bounds bounds) {
+        return new Need(Promise.NOTHING_LOST, bounds.with(1, REQUESTS).with(1, EARLY_COMMITS));
     }
 
     private static Need unlisted(Bounds bounds) {
@@ -218,6 +241,24 @@ class ElasticModelTest {
                         .withLearners(),
                 // four voters, of which two are enough for a takeover without proof
                 withRecord(4, 4).with(1, ELECTIONS).with(1, CHANGES).with(1, TAKEOVERS),
+                // early commits
+                withoutRecord(4, 3)
+                        .with(2, ELECTIONS)
+                        .with(1, CHANGES)
+                        .with(1, REQUESTS)
+                        .with(1, EARLY_COMMITS),
+                withRecord(3, 3)
+                        .with(1, ELECTIONS)
+                        .with(1, CHANGES)
+                        .with(1, TAKEOVERS)
+                        .with(1, REQUESTS)
+                        .with(1, EARLY_COMMITS),
+                withRecord(3, 2)
+                        .with(2, TAKEOVERS)
+                        .with(2, REQUESTS)
+                        .with(2, EARLY_COMMITS)
+                        .withLearners()
+                        .withFalseProof(),
                 // false proof
                 withRecord(3, 3)
                         .with(2, ELECTIONS)
@@ -250,6 +291,7 @@ class ElasticModelTest {
                 .with(4, REQUESTS)
                 .with(4, TIMEOUTS)
                 .with(3, ORDERS)
+                .with(8, EARLY_COMMITS)
                 .with(2, LONG_TTLS)
                 .with(2, CRASHES)
                 .with(1, STRAY_SEALS)

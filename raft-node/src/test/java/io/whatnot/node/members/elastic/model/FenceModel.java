@@ -44,7 +44,9 @@ record FenceModel(int fenceOfA, int fenceOfB, @Nullable Rule without) {
         /** No client is promised time beyond the fence. */
         PROMISE_WITHIN_FENCE,
         /** An answer shows a later cluster time if that has stood still, so that the client does not extend an old promise. */
-        LATER_TIME
+        LATER_TIME,
+        /** A follower that answers from its own replica shows the time only if its fence outlasts the ttl. */
+        FOLLOWER_KEEPS_THE_FENCE
     }
 
     static final String ONE_SERVES = "no leader serves after a takeover";
@@ -154,6 +156,10 @@ record FenceModel(int fenceOfA, int fenceOfB, @Nullable Rule without) {
                     .with(PROMISED, promised));
             int shown = has(Rule.LATER_TIME) ? Math.min(state.get(PROMISED), left) : state.get(PROMISED);
             steps.add(countsOn(state.next("the leader shows its time"), shown));
+        }
+        if (state.get(LEADER) == A
+                && (fenceOfB == 0 || fenceOfB - state.get(AGE_OF_B) >= TTL || !has(Rule.FOLLOWER_KEEPS_THE_FENCE))) {
+            steps.add(countsOn(state.next("B shows the time of an entry"), state.get(PROMISED)));
         }
         if (state.get(LEADER) == A) {
             steps.add(state.next("B is elected").with(LEADER, B));

@@ -39,7 +39,9 @@ class FenceModelTest {
 
         assertThat(explore(model).violation().map(Violation::promise))
                 .contains(
-                        rule == Rule.PROMISE_WITHIN_FENCE || rule == Rule.LATER_TIME
+                        rule == Rule.PROMISE_WITHIN_FENCE
+                                        || rule == Rule.LATER_TIME
+                                        || rule == Rule.FOLLOWER_KEEPS_THE_FENCE
                                 ? FenceModel.ONE_HOLDER
                                 : FenceModel.ONE_SERVES);
     }

@@ -29,6 +29,9 @@ final class Member {
     boolean leads;
     /** Empty until it has committed an entry of its term. */
     Log committed = Log.EMPTY;
+    /** The entries that it has let a follower commit. */
+    Log promised = Log.EMPTY;
+
     /** A byte for each id: the last uncommitted index of this term that it has acknowledged. */
     long acknowledged;
     /** The member that it has listed in order to promote it. */
@@ -47,6 +50,7 @@ final class Member {
         copy.orderTerm = orderTerm;
         copy.leads = leads;
         copy.committed = committed;
+        copy.promised = promised;
         copy.acknowledged = acknowledged;
         copy.permit = permit;
         copy.dismissed = dismissed;
@@ -79,6 +83,7 @@ final class Member {
     long fingerprint() {
         long small = life.ordinal() | sealedUpTo << 2 | term << 8 | orderGeneration << 16 | orderTerm << 22;
         long asLeader = (leads ? 1 : 0) | committed.index() << 1 | permit << 10 | dismissed << 20;
+        asLeader ^= (long) promised.index() << 28;
         return mix(mix(mix(small << 32 | asLeader, acknowledged), generation.fingerprint()), log.fingerprint());
     }
 

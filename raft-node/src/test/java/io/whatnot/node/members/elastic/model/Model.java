@@ -9,6 +9,7 @@ final class Model {
     private final Design design;
     private final Promises promises;
     private final RaftSteps raft;
+    private final EarlyCommitSteps earlyCommits;
     private final MemberSteps members;
     private final RecordSteps record;
     private final TakeoverSteps takeovers;
@@ -17,6 +18,7 @@ final class Model {
         this.design = design;
         this.promises = new Promises(design);
         this.raft = new RaftSteps(design, promises);
+        this.earlyCommits = new EarlyCommitSteps(design, raft, promises);
         this.members = new MemberSteps(design, raft);
         this.record = new RecordSteps(design, members);
         this.takeovers = new TakeoverSteps(design, raft, record);
@@ -50,6 +52,7 @@ final class Model {
     List<Step> steps(World world) {
         List<Step> steps = new ArrayList<>();
         raft.addTo(steps, world);
+        earlyCommits.addTo(steps, world);
         members.addTo(steps, world);
         if (design.bounds().hasRecord()) {
             record.addTo(steps, world);

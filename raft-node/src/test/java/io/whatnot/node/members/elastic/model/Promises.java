@@ -84,8 +84,11 @@ final class Promises {
         for (int id : Ids.in(world.all(Life.RUNNING))) {
             Member leader = world.member(id);
             int number = leader.generation.number();
+            Log awaited = design.has(Rule.READ_AWAITS_EARLY_COMMITS) && leader.promised.startsWith(leader.committed)
+                    ? leader.promised
+                    : leader.committed;
             if (design.serves(leader)
-                    && (!leader.committed.startsWith(world.past(number).committed())
+                    && (!awaited.startsWith(world.past(number).committed())
                             || (world.lastLed() > number && !wasFalselyProvenDead(world, number)))
                     && canConfirmItsLead(world, leader)) {
                 return false;
@@ -102,7 +105,9 @@ final class Promises {
     private boolean canConfirmItsLead(World world, Member leader) {
         int followers = 0;
         for (int id : Ids.in(world.runningIn(leader.generation))) {
-            followers |= world.member(id).term <= leader.term ? Ids.only(id) : 0;
+            followers |= world.member(id).term <= leader.term || !design.has(Rule.READ_HAS_THE_FOLLOWERS_TERM)
+                    ? Ids.only(id)
+                    : 0;
         }
         Voters voters = leader.log.voters();
         return (design.has(Rule.READ_ASKS_BOTH_HALVES) ? voters : Voters.of(voters.current())).isQuorum(followers);

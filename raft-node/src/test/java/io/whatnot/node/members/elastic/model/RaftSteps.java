@@ -159,6 +159,7 @@ final class RaftSteps {
         member.term = term;
         member.leads = false;
         member.committed = Log.EMPTY;
+        member.promised = Log.EMPTY;
         member.acknowledged = 0;
         member.dismissed = 0;
         if (design.has(Rule.PERMIT_ENDS_WITH_TERM)) {

@@ -20,6 +20,21 @@ enum Rule {
     /** A member ignores the order of an older generation, whatever its term. */
     ORDER_HAS_GENERATION,
 
+    // ---- early commits
+
+    /** A follower commits entries on their arrival only if there are at most three voters. */
+    EARLY_NEEDS_A_MAJORITY,
+    /** It must be one of them. */
+    EARLY_ONLY_FOR_VOTERS,
+    /** The leader has committed an entry of its term. */
+    EARLY_ONLY_IN_OWN_TERM,
+    /** No change of the voters is under way. */
+    EARLY_ONLY_BETWEEN_CHANGES,
+    /** A read waits for all entries that a follower may have committed. */
+    READ_AWAITS_EARLY_COMMITS,
+    /** A follower confirms its leader by asking it for a read only if it has no later term. */
+    READ_HAS_THE_FOLLOWERS_TERM,
+
     // ---- the record
     /** A write replaces exactly the version that the writer has read. */
     COMPARE_AND_SET,

@@ -11,6 +11,8 @@ record Step(Kind kind, int actor, int others, World next) {
     enum Kind {
         ELECT("%s is elected by %s"),
         REPLICATE("%s sends entries to %s"),
+        SEND_EARLY("%s sends its entries to %s, who may commit them"),
+        COMMIT_EARLY("%s gets these entries, and commits them"),
         REQUEST("%s appends a request"),
         BEGIN_EPOCH("%s begins the epoch"),
         CRASH("%s crashes"),

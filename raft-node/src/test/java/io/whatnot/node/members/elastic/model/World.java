@@ -21,6 +21,13 @@ final class World {
         static final Past NONE = new Past(0, Log.EMPTY, Log.EMPTY);
     }
 
+    /**
+     * Entries on their way to a follower that will commit them.
+     *
+     * @param sender the leader as it was then, as if it had committed them
+     */
+    record EarlyAppend(Member sender, int to) {}
+
     private final Member[] members;
     /** Four bits for each {@link Budget}. */
     private long spent;
@@ -36,6 +43,9 @@ final class World {
     /** The version before the present one. Kept only if a leader relies on what it reads. */
     @Nullable
     Version staleRead;
+
+    @Nullable
+    EarlyAppend earlyAppend;
 
     /** The members that have dropped their data by a leader's order. */
     int dropped;
@@ -61,6 +71,7 @@ final class World {
         copy.generations = generations;
         copy.lateWrite = lateWrite;
         copy.staleRead = staleRead;
+        copy.earlyAppend = earlyAppend;
         copy.dropped = dropped;
         copy.clientCountsOnLongTtl = clientCountsOnLongTtl;
         return copy;
@@ -147,6 +158,7 @@ final class World {
         long hash = mix(mix(spent, record.fingerprint()), 2L * dropped + (clientCountsOnLongTtl ? 1 : 0));
         hash = mix(hash, lateWrite == null ? 0 : lateWrite.fingerprint());
         hash = mix(hash, staleRead == null ? 0 : staleRead.fingerprint());
+        hash = earlyAppend == null ? hash : mix(mix(hash, earlyAppend.sender.fingerprint()), earlyAppend.to);
         for (Member member : members) {
             hash = mix(hash, member.fingerprint());
         }

@@ -186,6 +186,31 @@ class AmnesiaModelTest {
         assertThat(result.isComplete()).isTrue();
     }
 
+    // ---- early commits
+
+    @ParameterizedTest
+    @MethodSource("bounds")
+    @Tag("slow")
+    void aFollowerOfThreeVotersMayCommitAnEntryWhenItArrives(Bounds bounds) {
+        Exploration.Result result =
+                Exploration.of(new Model(bounds, Set.of(), Set.of(Variation.EARLY_COMMITS)), STATES);
+
+        System.out.println("with early commits: " + result.print());
+        assertThat(result.broken()).as(result.print()).isNull();
+        assertThat(result.isComplete() || Integer.getInteger("amnesia.terms") != null)
+                .isTrue();
+    }
+
+    @Test
+    void itMayNotWithTheLogOnDisk() {
+        Bounds bounds = Bounds.of(3, 2, 2, 1);
+        Model late = new Model(bounds, Set.of(), Set.of(Variation.LOG_ON_DISK));
+        Model early = new Model(bounds, Set.of(), Set.of(Variation.LOG_ON_DISK, Variation.EARLY_COMMITS));
+
+        assertThat(Exploration.of(late, STATES).broken()).isNull();
+        assertThat(Exploration.of(early, STATES).broken()).contains("committed in term 1");
+    }
+
     // ---- memberships
 
     @Test

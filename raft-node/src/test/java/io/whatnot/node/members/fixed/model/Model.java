@@ -124,9 +124,14 @@ final class Model {
         if (!state.is(voter, MARKER)) {
             return false; // it has nothing to lose yet
         }
+        int synced = state.get(voter, ROLE) == LEADER ? syncedLength(state, voter) : state.length(voter);
         state.countCrash();
         stopLeading(state, voter);
         follow(state, voter);
+        if (variations.contains(Variation.LOG_ON_DISK)) {
+            state.truncate(voter, synced);
+            return true;
+        }
         state.truncate(voter, 0);
         state.mark(voter, AMNESIAC, !removed.contains(Rule.MARKER_ON_DISK));
         if (removed.contains(Rule.VOTE_ON_DISK)
@@ -152,6 +157,16 @@ final class Model {
             state.forgetRejoined(voter);
         }
         return true;
+    }
+
+    /** A leader counts itself for a commit only when its disk has the entry. */
+    private static int syncedLength(Cluster state, int leader) {
+        int length = state.length(leader);
+        while (length > state.get(leader, COMMIT)
+                && state.termOf(state.entry(leader, length)) == state.get(leader, TERM)) {
+            length--;
+        }
+        return length;
     }
 
     // ---- elections
@@ -398,6 +413,9 @@ final class Model {
         }
         if (state.is(voter, AMNESIAC) && isCaughtUp(state, voter, leads ? leader : -1, upTo)) {
             endAmnesia(state, voter);
+        }
+        if (variations.contains(Variation.EARLY_COMMITS) && state.termOf(state.entry(voter, upTo)) == term) {
+            broken = promises.brokenByCommit(state, voter, upTo);
         }
         return true;
     }

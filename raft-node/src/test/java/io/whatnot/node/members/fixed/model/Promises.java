@@ -1,6 +1,5 @@
 package io.whatnot.node.members.fixed.model;
 
-import static io.whatnot.node.members.fixed.model.Cluster.COMMIT;
 import static io.whatnot.node.members.fixed.model.Cluster.EPOCH;
 import static io.whatnot.node.members.fixed.model.Cluster.LONG_TTL;
 import static io.whatnot.node.members.fixed.model.Cluster.REQUEST;
@@ -139,7 +138,7 @@ final class Promises {
         return null;
     }
 
-    /** Notes what a leader takes for committed, and tells what that breaks. */
+    /** Notes what a leader, or a follower in its term, takes for committed, and tells what that breaks. */
     @Nullable
     String brokenByCommit(Cluster state, int leader, int upTo) {
         int term = state.get(leader, TERM);
@@ -154,13 +153,13 @@ final class Promises {
             int epoch = epochAt(state, leader, isToldAsItWas ? index : upTo);
             state.commit(index, of, term, epoch, !isMembershipFixed && state.kindOf(entry) == REQUEST);
             if (broken == null) {
-                broken = brokenByEntry(state, leader, index, epoch);
+                broken = brokenByEntry(state, leader, index, upTo, epoch);
             }
         }
         return broken;
     }
 
-    private @Nullable String brokenByEntry(Cluster state, int leader, int index, int epoch) {
+    private @Nullable String brokenByEntry(Cluster state, int leader, int index, int upTo, int epoch) {
         int term = state.get(leader, TERM);
         int entry = state.entry(leader, index);
         int of = state.termOf(entry);
@@ -170,7 +169,7 @@ final class Promises {
                         .formatted(index, of, term, later);
             }
         }
-        if (state.kindOf(entry) != REQUEST || !isServing(state, leader)) {
+        if (state.kindOf(entry) != REQUEST || !isServing(state, leader, upTo)) {
             return null;
         }
         for (int other = 1; other <= bounds.entries(); other++) {
@@ -189,9 +188,9 @@ final class Promises {
     }
 
     /** A leader by all answers nobody until its epoch is committed. */
-    private boolean isServing(Cluster state, int leader) {
+    private boolean isServing(Cluster state, int leader, int committed) {
         int term = state.get(leader, TERM);
-        return state.epochOf(term) == 0 || epochAt(state, leader, state.get(leader, COMMIT)) == state.epochOf(term);
+        return state.epochOf(term) == 0 || epochAt(state, leader, committed) == state.epochOf(term);
     }
 
     /** The epoch in which a leader elected by all votes begins. */

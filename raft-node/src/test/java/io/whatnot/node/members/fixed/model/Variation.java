@@ -18,5 +18,9 @@ enum Variation {
     /** The configuration before the last is kept on disk, and where conditional grants count, all voters of both must have granted. */
     PREVIOUS_CONFIGURATION_COUNTS,
     /** Who is told of a newer configuration than its own, by a candidate or by who grants conditionally, writes it down. */
-    NEWER_CONFIGURATION_IS_ADOPTED
+    NEWER_CONFIGURATION_IS_ADOPTED,
+    /** A follower commits an entry of its leader's term when it arrives, even after that leader's crash. For three voters. */
+    EARLY_COMMITS,
+    /** A crash loses only the entries that a leader has sent before its disk had them, and makes no amnesiac. */
+    LOG_ON_DISK
 }
