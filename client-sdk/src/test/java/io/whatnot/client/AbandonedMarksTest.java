@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.MarkedCommit;
+import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.ElementCommand;

@@ -46,6 +46,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What users get to see, what the SDK may know, and where time, chance and threads come from. */
 final class ArchitectureTest {
@@ -152,15 +154,27 @@ final class ArchitectureTest {
                 .containsExactlyInAnyOrderElementsOf(LAYERS.keySet());
         LAYERS.forEach((layer, below) -> {
             String[] allowed = Stream.concat(Stream.of(layer), below.stream())
-                    .map(each -> INSIDE + "." + each)
+                    .map(each -> INSIDE + "." + each + "..")
                     .toArray(String[]::new);
             noClasses()
                     .that()
-                    .resideInAPackage(INSIDE + "." + layer)
+                    .resideInAPackage(INSIDE + "." + layer + "..")
                     .should()
                     .dependOnClassesThat(resideInAPackage(INSIDE + "..").and(not(resideInAnyPackage(allowed))))
                     .check(SDK);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "write"})
+    void theReadersAndWritersOfCachesKnowNothingElseOfThem(String part) {
+        String own = INSIDE + ".coherence." + part;
+        noClasses()
+                .that()
+                .resideInAPackage(own)
+                .should()
+                .dependOnClassesThat(resideInAPackage(INSIDE + ".coherence..").and(not(resideInAPackage(own))))
+                .check(SDK);
     }
 
     /** A lease's number means something only in its session, so the sender of a command must know of the lease. */

@@ -151,7 +151,7 @@ public final class FakeCall {
             List<Result.CacheChange> joined = call.getPoll().getJoinsList().stream()
                     .map(join -> new Result.CacheChange(join.getLease(), CacheKeys.ALL, CacheKeys.NONE, ""))
                     .toList();
-            answer(new Result.CacheChanges(state.revision(), state.timeMillis(), joined));
+            answer(new Result.CacheChanges(state.revision(), state.timeMillis(), 0, joined));
         }
     }
 

@@ -244,7 +244,7 @@ class ArchitectureTest {
                 "leader", List.of("base", "cache", "observe"),
                 "read", List.of("base", "leader", "waits"),
                 "watch", List.of("base", "read"),
-                "ingress", List.of("base", "observe", "leader", "read"),
+                "ingress", List.of("base", "cache", "observe", "leader", "read"),
                 "keys", List.of("base", "ingress", "read"));
         assertThat(CORE.getPackage("io.whatnot.core.engine").getSubpackages())
                 .extracting(JavaPackage::getRelativeName)

@@ -6,11 +6,12 @@ import io.whatnot.cache.internal.CacheCounts;
 import io.whatnot.cache.internal.LoadQueue;
 import io.whatnot.cache.internal.Obstacle;
 import io.whatnot.cache.internal.Reason;
-import io.whatnot.client.internal.coherence.Announcement;
+import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
 import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.write.Announcement;
 import io.whatnot.core.model.CacheKeys;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the entries in Caffeine. No loader runs inside Caffeine, so a load blocks nothing but the threads that share it. */
 final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCache<K, V>, AdaptedCache {
+    private static final Duration REGISTRATION_WAIT = Duration.ofSeconds(1);
+
     private final Cache<K, Entry<V>> entries;
     private final Loader<? super K, ? extends V> loader;
     final KeyHasher hasher;
@@ -59,6 +62,9 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         this.replicaLagNanos = settings.replicaLag == null ? 0 : settings.replicaLag.toNanos();
         this.coherence = Coherence.of(
                 settings.namespace, settings.path, settings.maximumSize, settings.readerTimeout, System::nanoTime);
+        if (!settings.announcesChanges) {
+            Errors.awaitUninterruptibly(coherence.register(REGISTRATION_WAIT));
+        }
     }
 
     @Override
@@ -273,6 +279,11 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     @Override
     public void stayRegistered() {
         coherence.stayRegistered();
+    }
+
+    @Override
+    public void hide(@Nullable Collection<?> keys) {
+        coherence.hideUnknown(keys == null ? CacheKeys.ALL : hasher.items(keys));
     }
 
     private Writer writer() {

@@ -23,10 +23,9 @@ import org.jspecify.annotations.Nullable;
  * value whose load began before that call.</b> The loader must therefore read current data: not from an older transaction, nor from a
  * replica, unless you set its {@linkplain Builder#replicaLag lag}.
  *
- * <p><b>A writer that fails leaves no stale value beyond its session.</b> A process repeats a failed invalidation until it succeeds.
- * During a change and for under two seconds after it, it is known as a writer of the cache, and for good once it has invalidated
- * without an {@linkplain #announceChange announcement}. If its session then ends, other than by an
- * orderly close of a client that has invalidated all its changes, all processes drop the cache.
+ * <p><b>A writer that fails leaves no stale value beyond its session.</b> A process repeats a failed invalidation until it succeeds. It
+ * is known as a writer from the moment when it has built the cache. If its session ends, other than by an orderly close of a client that
+ * has invalidated all its changes, all processes drop the cache. {@link Builder#announcesChanges} limits that to the time of a change.
  *
  * <p>A writer sends the hash of its key's {@linkplain KeyText text} to all readers, and waits for their answers. A process serves entries
  * only while it {@linkplain Builder#readerTimeout hears from the cluster}. Otherwise a read calls the loader and stores nothing, so reads need no cluster. Writes do.
@@ -75,11 +74,11 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     // ---- writing
 
     /**
-     * Runs an action that changes the data of a key, while no process serves the key. The action must commit its change. If it throws
-     * an exception, the key is invalidated all the same. Keys map to 256 stripes. Meanwhile other updates of the key's
-     * stripe wait, and its misses store nothing.
+     * Runs an action that changes the data of a key, while no process serves or stores the key. The action must commit its change. If
+     * it throws an exception, the key is invalidated all the same. After a lost connection, a time-out or an interrupt, the change may
+     * still be committed, so no process stores the key for up to a minute. Keys map to 256 stripes, and other updates of the key's stripe wait.
      *
-     * <p>The action may use the cache; its reads store nothing. A write inside it can meet another thread's, even with other keys, and
+     * <p>The action may use the cache; its reads store nothing. An update inside it can meet another thread's, even with other keys, and
      * get a {@link DeadlockException}. {@link #updateAll} avoids that.
      *
      * @throws WhatnotException if the lease was not granted, and the action has not run. With the code LEASE_LOST and the outcome
@@ -230,7 +229,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
      *
      * @param hits the reads that got a stored value
      * @param misses all other reads
-     * @param loadsWithoutLease the misses that could store nothing: during an update of the stripe, within a replica's lag, or without the cluster
+     * @param loadsWithoutLease the misses that could store nothing: during an update of the key, within a replica's lag, or without the cluster
      * @param droppedStripes how often the process dropped a whole stripe, because it could not learn which keys were written
      * @param size the approximate number of entries, including outdated ones that are not yet replaced or evicted
      */
@@ -300,8 +299,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
 
         /**
          * The largest lag of the replicas that loaders read. A load stores nothing if its key was written within this time before
-         * it, because the replica may still have the old value. The start of the cache counts as a write of all keys, and an
-         * {@link #update} as one of its whole stripe. 0 to an hour. Default: 0.
+         * it, because the replica may still have the old value. The start of the cache counts as a write of all keys. 0 to an hour. Default: 0.
          */
         public Builder<K> replicaLag(Duration time) {
             settings.replicaLag(time);
@@ -328,13 +326,22 @@ public interface CoherentCache<K, V extends @Nullable Object> {
             return (Builder<T>) this;
         }
 
-        /** Builds a cache with a loader. Sends no request. */
+        /**
+         * Promises that this process changes the data only in an {@link #update}, or after {@link #announceChange}. Its crash at any other
+         * time then leaves the entries of the other processes alone. An invalidation without an announcement withdraws the promise.
+         */
+        public Builder<K> announcesChanges() {
+            settings.announcesChanges = true;
+            return this;
+        }
+
+        /** Builds a cache with a loader. Waits up to a second until it is known as a writer, unless it {@link #announcesChanges}. */
         public <T extends K, V extends @Nullable Object> CoherentCache<T, V> build(
                 Loader<? super T, ? extends V> loader) {
             return new CaffeineCache<>(settings, loader);
         }
 
-        /** Builds a cache whose reads bring their own loader. Sends no request. */
+        /** The same for a cache whose reads bring their own loader. */
         public <T extends K, V extends @Nullable Object> CoherentCache<T, V> build() {
             return build(key -> {
                 throw new IllegalStateException(

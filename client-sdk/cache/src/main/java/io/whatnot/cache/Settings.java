@@ -22,6 +22,8 @@ final class Settings {
     final SortedMap<String, Function<Object, ? extends @Nullable Object>> groupings = new TreeMap<>();
     Function<Object, String> keyText = KeyText::of;
 
+    boolean announcesChanges;
+
     @Nullable
     Duration replicaLag;
 

@@ -1,13 +1,14 @@
 package io.whatnot.cache;
 
 import io.whatnot.cache.CoherentCache.LeasedAction;
+import io.whatnot.cache.internal.UnknownOutcome;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.Update;
 import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.client.internal.coherence.write.Update;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.ErrorCode;
 import java.time.Duration;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Writer {
     private final Caller caller = Caller.current();
     /**
-     * Not the thread, because its other leases would take part in the cache's waits. A write inside an update has that update's
+     * Not the thread, because its other leases would take part in the cache's waits. An update inside another has that update's
      * owner, so it does not wait for it, and the cluster sees their deadlocks.
      */
     private final String owner = caller.writer() != null
@@ -33,12 +34,12 @@ final class Writer {
     }
 
     void invalidate(WriteSet writes) {
-        Errors.awaitUninterruptibly(writes.invalidate(owner, wait));
+        Errors.awaitUninterruptibly(writes.invalidate(wait));
     }
 
     /** A copy, so that a caller who cancels it stops nothing. */
     CompletableFuture<Void> invalidateAsync(WriteSet writes) {
-        return writes.invalidateUnattended(owner, wait).copy();
+        return writes.invalidateUnattended(wait).copy();
     }
 
     <T extends @Nullable Object, E extends Exception> T update(
@@ -47,7 +48,7 @@ final class Writer {
             throw new InterruptedException();
         }
         Update write = cache.update(keys, owner, wait);
-        LeaseContext lease = Errors.awaitOrClose(write.ready(), unused -> write.finish());
+        LeaseContext lease = Errors.awaitOrClose(write.ready(), unused -> write.finish(true));
         try (Running running = new Running(cache, write)) { // so a failure to finish does not hide that of the action
             return running.run(action, lease);
         }
@@ -56,6 +57,7 @@ final class Writer {
     private final class Running implements AutoCloseable {
         private final Coherence cache;
         private final Update write;
+        private boolean isKnown = true;
 
         Running(Coherence cache, Update write) {
             this.cache = cache;
@@ -65,14 +67,19 @@ final class Writer {
         <T extends @Nullable Object, E extends Exception> T run(LeasedAction<T, E> action, LeaseContext lease)
                 throws E {
             new Caller(owner, caller.isLoading()).enter();
-            return action.run(lease);
+            try {
+                return action.run(lease);
+            } catch (Exception | Error failure) {
+                isKnown = !UnknownOutcome.isIn(failure);
+                throw failure;
+            }
         }
 
         @Override
         public void close() {
             caller.enter();
             try {
-                Errors.awaitUninterruptibly(write.finish());
+                Errors.awaitUninterruptibly(write.finish(isKnown));
             } catch (WhatnotException why) {
                 WhatnotException failure = new WhatnotException(
                         ErrorCode.LEASE_LOST,

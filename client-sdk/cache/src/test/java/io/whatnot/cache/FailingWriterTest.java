@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
+import java.lang.ref.Reference;
 import java.lang.reflect.Proxy;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -210,6 +212,49 @@ final class FailingWriterTest extends Processes {
         cluster.pause(writerClient);
 
         passUntil(() -> reader.get(KEY).equals("new"));
+    }
+
+    @Test
+    void aProcessThatDiesBeforeItsFirstInvalidationClearsTheCache() throws Exception {
+        CoherentCache<Long, String> bare =
+                CoherentCache.in(writerClient.namespace("shop"), "/products").build();
+        reader.get(KEY);
+
+        change(KEY);
+        cluster.pause(writerClient);
+
+        assertThat(reader.get(KEY)).isEqualTo("old");
+        passUntil(() -> reader.get(KEY).equals("new"));
+        Reference.reachabilityFence(bare);
+    }
+
+    @Test
+    void anUpdateThatTimesOutKeepsItsKeyHiddenUntilItCanHaveCommitted() throws Exception {
+        List.of(KEY, NEIGHBOUR).forEach(reader::get);
+
+        assertThatThrownBy(() -> writer.update(KEY, () -> {
+                    throw new SQLException("An I/O error occurred while sending to the backend.", "08006");
+                }))
+                .isInstanceOf(SQLException.class);
+        for (int second = 0; second < 25; second++) {
+            assertThat(reader.get(KEY)).isEqualTo("old");
+            cluster.pass(Duration.ofSeconds(1));
+        }
+        change(KEY);
+
+        assertThat(reader.get(KEY)).isEqualTo("new");
+        passUntil(() -> reader.get(KEY).equals(reader.getIfPresent(KEY)));
+        assertThat(reader.getIfPresent(NEIGHBOUR)).isEqualTo("old");
+    }
+
+    @Test
+    void anUpdateThatIsRefusedHidesNothingAfterwards() {
+        assertThatThrownBy(() -> writer.update(KEY, () -> {
+                    throw new SQLException("duplicate key", "23505");
+                }))
+                .isInstanceOf(SQLException.class);
+
+        assertThat(reader.get(KEY)).isEqualTo(reader.getIfPresent(KEY));
     }
 
     @Test

@@ -115,6 +115,10 @@ final class FailuresTest extends Processes {
     private void loseAndLetTheReaderLoad(LeaseContext lease) throws Exception {
         cluster.expire(writerClient);
         passUntil(() -> !lease.isHeld());
+        assertThat(inThread(() -> reader.lookup(KEY).canStore()).get())
+                .as("the mark outlasts the session")
+                .isFalse();
+        writerClient.namespace("shop").deleteTree("/products/coherent-cache/marks");
         until(() -> inThread(() -> reader.get(KEY)).get().equals(reader.getIfPresent(KEY)));
     }
 

@@ -45,6 +45,7 @@ abstract class Processes {
 
     static CoherentCache.Builder<Object> builder(NamespaceManager client) {
         return CoherentCache.in(client.namespace("shop"), "/products")
+                .announcesChanges()
                 .readWait(Duration.ofMinutes(1))
                 .readerTimeout(Duration.ofMinutes(1));
     }

@@ -156,7 +156,7 @@ final class UpdateTest extends Processes {
                 KEY,
                 () -> assertThatThrownBy(() -> impatient.update(KEY, () -> change(KEY)))
                         .isInstanceOf(LockTimeoutException.class)
-                        .hasMessageContainingAll("reader", "writer of a cache"));
+                        .hasMessageContainingAll("reader", "update of a cache"));
 
         assertThat(database).isEmpty();
     }

@@ -1,6 +1,7 @@
 package io.whatnot.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.client.Namespace;
 import io.whatnot.client.internal.coherence.KeyHash;
@@ -33,16 +34,31 @@ final class WrittenKeysTest extends Processes {
     }
 
     @Test
-    void keysThatTheClusterHasNoRoomForDropTheirStripe() throws Exception {
-        writerClient.admin().changeSettings(Map.of("valueBytesMax", 5L));
+    void keysThatTheClusterHasNoRoomForEmptyTheCache() throws Exception {
+        writerClient.admin().changeSettings(Map.of("valueBytesMax", 6L));
 
         for (int write = 0; write < 10; write++) {
             until(() -> reader.get(KEY).equals(reader.getIfPresent(KEY)));
             database.put(KEY, "version " + write);
-            writer.invalidate(KEY);
+            writer.invalidateAll(List.of(KEY, NEIGHBOUR));
             assertThat(reader.get(KEY)).isEqualTo("version " + write);
         }
         assertThat(reader.stats().droppedStripes()).isPositive();
+    }
+
+    @Test
+    void aFullNamespaceStopsNoWrite() throws Exception {
+        Namespace shop = writerClient.namespace("shop");
+        shop.put("/a", Value.of("a"));
+        writerClient.admin().changeSettings(Map.of("elementsMax", 2L));
+        assertThatThrownBy(() -> shop.put("/b/c", Value.of("c"))).hasMessageContaining("elementsMax");
+        List.of(KEY, NEIGHBOUR).forEach(reader::get);
+
+        writer.update(KEY, () -> change(KEY));
+        change(NEIGHBOUR);
+        writer.invalidate(NEIGHBOUR);
+
+        assertThat(List.of(reader.get(KEY), reader.get(NEIGHBOUR))).containsOnly("new");
     }
 
     @Test

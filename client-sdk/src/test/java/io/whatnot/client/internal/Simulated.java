@@ -130,6 +130,11 @@ public final class Simulated {
                 () -> {});
     }
 
+    /** Makes the client's first endpoint an elastic node in its process. */
+    public static void followOwnInstance(NamespaceManager client) {
+        ((ClientManager) client).followOwnInstance(0, () -> 0, () -> "", V1.StatusReply::getDefaultInstance);
+    }
+
     /** Sends what users have only blocking calls for, with an owner of its own. */
     public static <R extends Result> CompletableFuture<R> send(
             NamespaceManager client, String owner, Command command, Class<R> type) {

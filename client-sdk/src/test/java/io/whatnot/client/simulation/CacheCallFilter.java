@@ -13,8 +13,8 @@ import java.util.function.UnaryOperator;
 final class CacheCallFilter implements Wire {
     UnaryOperator<V1.Call> change = UnaryOperator.identity();
 
-    /** Makes the writer lock its stripes, as a leader of 0.6 can. */
-    boolean needsLock;
+    /** Makes it look as if either side were of 0.6: a reader gets no notices, and a writer waits in a call of its own. */
+    boolean isOfRelease06;
 
     private final Wire wire;
 
@@ -27,7 +27,7 @@ final class CacheCallFilter implements Wire {
         FrameStream<V1.ControlFrame> stream = wire.control(endpoint, new FrameListener<>() {
             @Override
             public void frame(V1.ControlReply frame) {
-                listener.frame(needsLock ? needingLock(frame) : frame);
+                listener.frame(isOfRelease06 ? withoutReaders(frame) : frame);
             }
 
             @Override
@@ -49,7 +49,7 @@ final class CacheCallFilter implements Wire {
             @Override
             public void send(V1.ControlFrame frame) {
                 List<V1.Call> calls = frame.getCallsList().stream()
-                        .map(call -> call.hasCache() ? change.apply(call) : call)
+                        .map(call -> call.hasCache() ? change.apply(withoutNotice(call)) : call)
                         .toList();
                 stream.send(frame.toBuilder().clearCalls().addAllCalls(calls).build());
             }
@@ -66,13 +66,17 @@ final class CacheCallFilter implements Wire {
         };
     }
 
-    private static V1.ControlReply needingLock(V1.ControlReply frame) {
-        V1.ControlReply.Builder changed = frame.toBuilder();
-        for (V1.Answer.Builder answer : changed.getAnswersBuilderList()) {
-            if (answer.getResult().hasCacheReaders()) {
-                answer.getResultBuilder().getCacheReadersBuilder().setNeedsLock(true);
-            }
+    private V1.Call withoutNotice(V1.Call call) {
+        V1.Call.Builder changed = call.toBuilder();
+        if (isOfRelease06 && call.getCache().hasPoll()) {
+            changed.getCacheBuilder().getPollBuilder().clearNotice();
         }
+        return changed.build();
+    }
+
+    private static V1.ControlReply withoutReaders(V1.ControlReply frame) {
+        V1.ControlReply.Builder changed = frame.toBuilder();
+        changed.getAnswersBuilderList().forEach(V1.Answer.Builder::clearReadersHaveIt);
         return changed.build();
     }
 

@@ -6,10 +6,10 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.internal.Simulated;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Update;
 import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.write.Update;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
@@ -93,7 +93,7 @@ abstract class CacheCluster {
         }
 
         CompletableFuture<Void> invalidate(KeyHash key) {
-            return new WriteSet().add(cache, CacheKeys.of(key.asKey())).invalidate("", WAIT);
+            return new WriteSet().add(cache, CacheKeys.of(key.asKey())).invalidate(WAIT);
         }
 
         Update update(KeyHash key) {

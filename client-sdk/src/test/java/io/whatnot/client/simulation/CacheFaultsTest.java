@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
 import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.client.internal.coherence.read.Entry;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.testing.simulation.SimulatedCluster;
@@ -57,7 +57,7 @@ final class CacheFaultsTest extends CacheCluster {
         reader.process.stall(60_000 * MILLI);
         assertThat(await(new WriteSet()
                         .add(writer.cacheAt("/patient"), CacheKeys.ALL)
-                        .invalidate("", WAIT)))
+                        .invalidate(WAIT)))
                 .isLessThan(11_000);
         assertThat(entry.isCurrent()).isFalse();
     }
@@ -113,7 +113,7 @@ final class CacheFaultsTest extends CacheCluster {
         long stuckAt = cluster.witness().state().revision();
         reader.wire.change = call -> call.toBuilder()
                 .mergeCache(V1.CacheCall.newBuilder()
-                        .setPoll(V1.PollCaches.newBuilder().setAfter(stuckAt))
+                        .setPoll(V1.PollCaches.newBuilder().setAfter(stuckAt).setNotice(0))
                         .build())
                 .build();
         assertThat(await(writer.invalidate(KEY))).isBetween(2_500L, 3_000L);
@@ -217,7 +217,7 @@ final class CacheFaultsTest extends CacheCluster {
                 .mapToObj(bits -> new KeyHash(1, bits))
                 .toList());
         IntStream.range(0, 30)
-                .forEach(write -> await(new WriteSet().add(busy, many).invalidate("", WAIT)));
+                .forEach(write -> await(new WriteSet().add(busy, many).invalidate(WAIT)));
 
         assertThat(reader.load(OTHER).isCurrent()).isTrue();
         assertThat(entry.isCurrent()).isFalse();

@@ -4,13 +4,13 @@ import static io.whatnot.client.simulation.CachingWorld.MILLI;
 
 import io.whatnot.client.Namespace;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.coherence.Announcement;
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Update;
 import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.write.Announcement;
+import io.whatnot.client.internal.coherence.write.Update;
 import io.whatnot.client.simulation.StalenessChecker.Loaded;
 import io.whatnot.client.simulation.Tally.Seen;
 import io.whatnot.core.model.CacheKeys;
@@ -234,7 +234,7 @@ final class CacheUser {
                         outdated.add(PAGE);
                         getPagesForAWhile();
                     }
-                    await(writes.add(coherence, asked).invalidate(room.owner, WAIT), room, outdated, changed, changed);
+                    await(writes.add(coherence, asked).invalidate(WAIT), room, outdated, changed, changed);
                 }
                 case 1 -> commitAndEvict(asked, room, keys, dice);
                 default -> update(coherence.update(asked, room.owner, WAIT), room, keys, dice);
@@ -267,7 +267,7 @@ final class CacheUser {
             Attempt room = takeRoom();
             long changed = change(keys, false);
             await(
-                    new WriteSet().add(coherence, CacheInsides.keys(keys)).invalidateUnattended(room.owner, WAIT),
+                    new WriteSet().add(coherence, CacheInsides.keys(keys)).invalidateUnattended(WAIT),
                     room,
                     keys,
                     changed,
@@ -286,12 +286,7 @@ final class CacheUser {
             }
             long changed = change(keys, true);
             after(duration(dice), () -> {
-                await(
-                        new WriteSet().add(coherence, asked).invalidateUnattended(room.owner, WAIT),
-                        room,
-                        keys,
-                        changed,
-                        changed);
+                await(new WriteSet().add(coherence, asked).invalidateUnattended(WAIT), room, keys, changed, changed);
                 announced.end();
             });
         });
@@ -313,12 +308,12 @@ final class CacheUser {
                 if (!lease.isHeld()) {
                     world.tally.count(Seen.UPDATES_PAST_THEIR_LEASE);
                 }
-                long changed = change(keys, true);
+                long changed = change(keys, false);
                 if (lease.isHeld()) { // nobody serves these keys during the action
                     keys.forEach(key -> database.returned(key, called, changed));
                     peers().filter(cache -> !cache.process.isSuspended()).forEach(cache -> keys.forEach(cache::serve));
                 }
-                await(write.finish(), room, keys, called, changed);
+                await(write.finish(true), room, keys, called, changed);
             });
         });
     }

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest;
-import io.whatnot.client.internal.coherence.Announcement;
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Update;
 import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.write.Announcement;
+import io.whatnot.client.internal.coherence.write.Mark;
+import io.whatnot.client.internal.coherence.write.MarkedCommit;
+import io.whatnot.client.internal.coherence.write.Update;
 import io.whatnot.core.model.CacheKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +52,7 @@ final class CacheWritesTest extends CacheCluster {
         await(new WriteSet()
                 .add(writer.cache, CacheInsides.keys(keys))
                 .add(writer.cacheAt("/pages"), CacheInsides.keys(keys))
-                .invalidate("", WAIT));
+                .invalidate(WAIT));
         assertThat(before).noneMatch(Entry::isCurrent);
         assertThat(readAll.get()).allMatch(Entry::isCurrent);
         assertThat(commands()).isOne();
@@ -112,13 +114,13 @@ final class CacheWritesTest extends CacheCluster {
             loaded.add(stored(reader.cacheAt("/c" + number), KEY));
             writes.add(writer.cacheAt("/c" + number), CacheKeys.of(KEY.asKey()));
         }
-        await(writes.invalidate("", WAIT));
+        await(writes.invalidate(WAIT));
         IntStream.range(0, 130).forEach(number -> stored(reader.cacheAt("/c" + number), OTHER));
         assertThat(loaded).allMatch(Entry::isOutdated);
     }
 
     @Test
-    void duringAnUpdateNoReaderStoresItsStripeAndASnapshotOfThatTimeStaysUseless() {
+    void duringAnUpdateNoReaderStoresItsKeyAndASnapshotOfThatTimeStaysUseless() {
         Entry<String> entry = reader.load(KEY);
         Entry<String> neighbour = reader.load(NEIGHBOUR);
         Update update = writer.update(KEY);
@@ -130,13 +132,13 @@ final class CacheWritesTest extends CacheCluster {
         assertThat(entry.isCurrent()).isFalse();
         assertThat(neighbour.isCurrent()).isTrue();
         assertThat(List.of(reader, late)).allMatch(each -> each.cache.beginLoad(KEY, null) == null);
-        await(update.finish());
+        await(update.finish(true));
         assertThat(List.of(reader, late)).allMatch(each -> each.cache.beginLoad(KEY, null) != null);
         assertThat(reader.load(KEY).isUnwrittenSince(snapshot)).isFalse();
         assertThat(reader.load(OTHER).isUnwrittenSince(snapshot)).isTrue();
     }
 
-    // ---- writers that lock stripes
+    // ---- beside 0.6, and beside other leases
 
     private LeaseContext stripeLease(Instance of, UnaryOperator<LeaseRequest> options) {
         CompletableFuture<LeaseContext> lease = options.apply(of.shop.lease("/products/coherent-cache/stripes/7"))
@@ -158,23 +160,102 @@ final class CacheWritesTest extends CacheCluster {
     }
 
     @Test
-    void aWriterLocksIfItsLeaderHasNotWaited() {
-        Entry<String> neighbour = reader.load(NEIGHBOUR);
-        writer.wire.needsLock = true;
-        await(writer.invalidate(KEY));
+    void anUpdateOfRelease06HidesItsStripeAndExcludesOurs() {
         reader.load(OTHER);
-        assertThat(neighbour.isCurrent()).isFalse();
+        CompletableFuture<LeaseContext> old = reader.shop
+                .lease("/products/coherent-cache/updates/7")
+                .label("writer of a cache")
+                .acquireAsync();
+        await(old);
+        Update update = writer.update(KEY);
+        pass(1_000);
+
+        assertThat(reader.cache.beginLoad(NEIGHBOUR, null)).isNull();
+        assertThat(update.ready()).isNotDone();
+        await(old.join().releaseAsync());
+        await(update.ready());
+        reader.load(NEIGHBOUR);
     }
 
     @Test
-    void anUpdateExcludesALockingWriter() {
+    void aWriteReachesAReaderWithoutNotices() {
+        reader.wire.isOfRelease06 = true;
+        writer.wire.isOfRelease06 = true;
+        Entry<String> entry = reader.load(KEY);
+
+        assertThat(await(writer.invalidate(KEY))).isLessThan(500);
+        assertThat(entry.isCurrent()).isFalse();
+    }
+
+    @Test
+    void aWriteWaitsForALeaseOnAPrefixOfItsCache() {
+        Entry<String> entry = reader.load(KEY);
+        CompletableFuture<LeaseContext> around =
+                reader.shop.lease("/products").prefix().shared().acquireAsync();
+        await(around);
+        CompletableFuture<Void> write = writer.invalidate(KEY);
+        pass(2_000);
+
+        assertThat(write).isNotDone();
+        await(around.join().releaseAsync());
+        await(write);
+        assertThat(entry.isCurrent()).isFalse();
+    }
+
+    // ---- notices
+
+    @Test
+    void aReaderDropsAKeyOnlyOnceAlthoughItHearsOfItBeforeItsCommit() {
+        await(writer.invalidate(OTHER));
+        Entry<String> old = reader.load(KEY);
+        cluster.log().slowDown(300 * MILLI);
+        CompletableFuture<Void> write = writer.invalidate(KEY);
+
+        assertThat(until(() -> !old.isCurrent())).isLessThan(100);
+        Entry<String> fresh = reader.load(KEY);
+        assertThat(write).isNotDone();
+        await(write);
+        pass(3_000);
+        assertThat(fresh.isCurrent()).isTrue();
+    }
+
+    @Test
+    void aMarkThatIsRefusedAfterItsNoticeHidesNothing() {
+        reader.load(KEY);
+        await(reader.shop.lease("/products/coherent-cache/marks").prefix().acquireAsync());
+        MarkedCommit commit = writer.cache.mark(CacheKeys.of(KEY.asKey()), List.of());
+
+        pass(Mark.WAIT.toMillis() + 1_000);
+
+        assertThat(commit.ready()).isCompletedExceptionally();
+        assertThat(reader.cache.beginLoad(KEY, null)).isNotNull();
+    }
+
+    @Test
+    void norDoesOneThatIsLostWithItsLeader() {
+        await(writer.invalidate(OTHER));
+        reader.load(KEY);
+        cluster.log().isolate(leader(), 5_000 * MILLI);
+        writer.cache.mark(CacheKeys.of(KEY.asKey()), List.of());
+        until(() -> reader.cache.beginLoad(KEY, null) == null);
+        writer.die();
+        cluster.log().loseUncommitted();
+
+        assertThat(until(() -> reader.cache.beginLoad(KEY, null) != null)).isLessThan(6_000);
+    }
+
+    @Test
+    void aLongUpdateHidesItsKeyBeyondTheTtlOfItsMark() {
+        reader.load(KEY);
         Update update = writer.update(KEY);
         await(update.ready());
-        CompletableFuture<LeaseContext> old =
-                reader.shop.lease("/products/coherent-cache/stripes/7").acquireAsync();
-        pass(1_000);
-        assertThat(old).isNotDone();
-        await(update.finish());
-        await(old);
+
+        for (int second = 0; second < 200; second++) {
+            pass(1_000);
+            assertThat(reader.cache.beginLoad(KEY, null)).isNull();
+        }
+        await(update.finish(true));
+        pass(5_000);
+        reader.load(KEY);
     }
 }

@@ -65,11 +65,11 @@ final class CachingClient {
                 dice.nextLong(1_000, 3_000),
                 dice.nextBoolean());
         CacheCallFilter wire = new CacheCallFilter(world.cluster.network().wire(process));
-        if (dice.nextInt(8) == 0) { // for a while, it writes by locking stripes
+        if (dice.nextInt(8) == 0) { // for a while, it speaks as release 0.6 does
             long fromNanos = dice.nextLong(5_000 * MILLI);
-            world.simulation.after(fromNanos, () -> wire.needsLock = true);
-            world.simulation.after(fromNanos + dice.nextLong(15_000 * MILLI), () -> wire.needsLock = false);
-            world.tally.count(Seen.LOCKING_WRITERS);
+            world.simulation.after(fromNanos, () -> wire.isOfRelease06 = true);
+            world.simulation.after(fromNanos + dice.nextLong(15_000 * MILLI), () -> wire.isOfRelease06 = false);
+            world.tally.count(Seen.CLIENTS_WITHOUT_NOTICES);
         }
         this.client = Simulated.client(
                 Simulated.withIdleLimits(

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whatnot.client.Op;
 import io.whatnot.client.Put;
 import io.whatnot.client.internal.coherence.CacheInsides;
-import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.MarkedCommit;
+import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.Value;
@@ -237,11 +237,12 @@ final class MarksTest extends CacheCluster {
     @Test
     void aWriterThatIsCutOffReliesOnNoSharedMark() {
         markKey().release();
-        await(writer.cache.hide(groupOf(KEY)));
+        await(writer.cache.hideWhile(groupOf(KEY), () -> false));
         cluster.names().forEach(node -> cluster.network().cut("writer", node, 20_000 * MILLI));
         pass(12_000);
 
-        assertThatThrownBy(() -> await(writer.cache.hide(groupOf(KEY)))).hasMessageContaining("can't reach");
+        assertThatThrownBy(() -> await(writer.cache.hideWhile(groupOf(KEY), () -> false)))
+                .hasMessageContaining("can't reach");
         assertThatThrownBy(() -> markKey()).hasMessageContaining("can't reach");
     }
 }

@@ -8,6 +8,7 @@ import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.cache.CacheHistory;
 import io.whatnot.core.engine.ingress.ControlHub;
+import io.whatnot.core.engine.ingress.EarlyAnswers;
 import io.whatnot.core.engine.keys.KeyService;
 import io.whatnot.core.engine.leader.Leadership;
 import io.whatnot.core.engine.leader.Proposer;
@@ -49,6 +50,7 @@ final class Applier {
     private final LastKnownState lastKnown;
     private final WaitHistory waits;
     private final ControlHub controlHub;
+    private final EarlyAnswers earlyAnswers;
     private final WatchHub watchHub;
     private final CacheHistory caches;
     private final RecoveryProgress recovery;
@@ -72,6 +74,7 @@ final class Applier {
         this.lastKnown = parts.lastKnown();
         this.waits = parts.waits();
         this.controlHub = parts.controlHub();
+        this.earlyAnswers = parts.earlyAnswers();
         this.watchHub = parts.watchHub();
         this.caches = parts.caches();
         this.recovery = recovery;
@@ -140,6 +143,18 @@ final class Applier {
                 () -> waits.applied(applied, state, !catchUp.has(0)),
                 () -> waits.skippedTo(state, !catchUp.has(0)));
         controlHub.holdReplies();
+        if (context instanceof Proposer.Batch batch) {
+            observers.tell(
+                    Observer.ANSWERS,
+                    index,
+                    applied,
+                    () -> batch.applied(applied.results(), applied.timeMillis()),
+                    batch::failed);
+        } else {
+            Runnable answer = () -> earlyAnswers.applied(decoded.requests(), applied, state);
+            observers.tell(Observer.ANSWERS, index, applied, answer, () -> {}); // the leader answers the rest
+        }
+        // After the answers, which tell the leader that its readers have heard of this entry already.
         observers.tell(
                 Observer.CACHES,
                 index,
@@ -149,14 +164,6 @@ final class Applier {
                     leadership.cachesChanged();
                 },
                 () -> caches.restored(state));
-        if (context instanceof Proposer.Batch batch) {
-            observers.tell(
-                    Observer.ANSWERS,
-                    index,
-                    applied,
-                    () -> batch.applied(applied.results(), applied.timeMillis()),
-                    batch::failed);
-        }
         observers.tell(
                 Observer.PUSHES, index, applied, () -> controlHub.applied(applied), () -> controlHub.restored(state));
         controlHub.sendReplies();

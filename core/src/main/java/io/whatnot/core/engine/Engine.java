@@ -11,6 +11,7 @@ import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.cache.CacheHistory;
 import io.whatnot.core.engine.ingress.ControlHub;
 import io.whatnot.core.engine.ingress.DirectCalls;
+import io.whatnot.core.engine.ingress.EarlyAnswers;
 import io.whatnot.core.engine.ingress.LeaderLink;
 import io.whatnot.core.engine.ingress.RequestHandler;
 import io.whatnot.core.engine.keys.KeyService;
@@ -148,7 +149,9 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 machine, log, this::hasCaughtUp, scheduler, reads, options.levelMax, options.electionTimeoutMillis);
         Reader reader = new Reader(machine, log, leadership, heldStates, waits, catchUp, lastKnown, accessGate, reads);
         this.link = new LeaderLink(options.clusterName, log::clusterId, machine, peers, counters);
-        RequestHandler handler = new RequestHandler(options.levelMax, machine, leadership, accessGate, log, link);
+        EarlyAnswers early = new EarlyAnswers(log);
+        RequestHandler handler =
+                new RequestHandler(options.levelMax, machine, leadership, accessGate, log, link, early);
         this.controlHub = new ControlHub(
                 options.clusterName, log::clusterId, machine, handler, reader, catchUp, counters, scheduler, unread);
         this.directCalls = new DirectCalls(handler, reader, catchUp, counters, scheduler);
@@ -177,6 +180,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 lastKnown,
                 waits,
                 controlHub,
+                early,
                 watchHub,
                 caches,
                 options.clusterName,
@@ -398,6 +402,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     public void members(List<String> endpoints) {
         controlHub.membersAre(endpoints);
         watchHub.membersAre(endpoints);
+    }
+
+    @Override
+    public void earlyMembers(List<String> endpoints) {
+        controlHub.earlyMembersAre(endpoints);
     }
 
     @Override

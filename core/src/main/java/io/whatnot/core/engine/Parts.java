@@ -5,6 +5,7 @@ import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.cache.CacheHistory;
 import io.whatnot.core.engine.ingress.ControlHub;
+import io.whatnot.core.engine.ingress.EarlyAnswers;
 import io.whatnot.core.engine.leader.Leadership;
 import io.whatnot.core.engine.leader.StoredTtl;
 import io.whatnot.core.engine.observe.RequestStatistics;
@@ -27,6 +28,7 @@ record Parts(
         LastKnownState lastKnown,
         WaitHistory waits,
         ControlHub controlHub,
+        EarlyAnswers earlyAnswers,
         WatchHub watchHub,
         CacheHistory caches,
         String cluster,

@@ -148,6 +148,10 @@ public final class CacheKeys {
         return items[index];
     }
 
+    public List<Long> items() {
+        return Arrays.stream(items).boxed().toList();
+    }
+
     public boolean contains(long item) {
         return Arrays.binarySearch(items, item) >= 0;
     }

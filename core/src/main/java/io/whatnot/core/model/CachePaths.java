@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public record CachePaths(String namespace, AbsolutePath root) {
-    /** Readers hold SHARED leases here, and writers that lock them out hold EXCLUSIVE ones. */
+    /** Readers hold SHARED leases here. Beside 0.6: its writers may lock them out by EXCLUSIVE ones. */
     public static final String STRIPES = "stripes";
 
     /** A running update holds an EXCLUSIVE lease on its stripes here. */
@@ -23,10 +23,10 @@ public record CachePaths(String namespace, AbsolutePath root) {
     /** Each writer has an ephemeral element here, whose value is its latest {@link CacheKeys}. */
     public static final String WRITERS = "writers";
 
-    /** A running commit has an element with a ttl here. Readers neither serve nor store the {@link CacheKeys} in its value. */
+    /** A running change has an element with a ttl here. Readers neither serve nor store the {@link CacheKeys} in its value. */
     public static final String MARKS = "marks";
 
-    public static final String WRITER_LABEL = "writer of a cache";
+    public static final String UPDATE_LABEL = "update of a cache";
 
     private static final String OWN = "coherent-cache";
     private static final String SUBSCRIBER_LABEL = "subscriber of a cache, ";
@@ -60,6 +60,15 @@ public record CachePaths(String namespace, AbsolutePath root) {
     /** The section that a path of this cache is in, such as {@link #STRIPES}. */
     public String sectionOf(AbsolutePath path) {
         return path.section(root.depth());
+    }
+
+    /** Whether this is the path of a mark, or of a writer. */
+    public static boolean isOfWrite(AbsolutePath path) {
+        int depth = path.depth();
+        return depth > 2
+                && path.section(depth - 3).equals(OWN)
+                && (path.section(depth - 2).equals(MARKS)
+                        || path.section(depth - 2).equals(WRITERS));
     }
 
     /** The keys that a lease on this path concerns: one stripe, or all. */

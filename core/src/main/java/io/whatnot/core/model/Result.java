@@ -649,10 +649,11 @@ public sealed interface Result {
      *
      * @param revision it has all changes up to this revision
      * @param timeMillis and up to this cluster time
+     * @param notice and the writes that the leader has proposed, up to this number
      * @param caches those that have changed, or have just joined
      */
     @Internal
-    record CacheChanges(long revision, long timeMillis, List<CacheChange> caches) implements Result {}
+    record CacheChanges(long revision, long timeMillis, long notice, List<CacheChange> caches) implements Result {}
 
     /**
      * What has changed in one coherent cache.

@@ -12,8 +12,10 @@ final class CacheCodec {
     private CacheCodec() {}
 
     static V1.CacheChanges.Builder encode(Result.CacheChanges changes) {
-        V1.CacheChanges.Builder message =
-                V1.CacheChanges.newBuilder().setRevision(changes.revision()).setTime(changes.timeMillis());
+        V1.CacheChanges.Builder message = V1.CacheChanges.newBuilder()
+                .setRevision(changes.revision())
+                .setTime(changes.timeMillis())
+                .setNotice(changes.notice());
         for (Result.CacheChange change : changes.caches()) {
             message.addCaches(V1.CacheChange.newBuilder()
                     .setLease(change.lease())
@@ -30,7 +32,7 @@ final class CacheCodec {
             caches.add(new Result.CacheChange(
                     change.getLease(), keys(change.getWritten()), keys(change.getUpdating()), change.getDenied()));
         }
-        return new Result.CacheChanges(message.getRevision(), message.getTime(), caches);
+        return new Result.CacheChanges(message.getRevision(), message.getTime(), message.getNotice(), caches);
     }
 
     private static CacheKeys keys(ByteString bytes) {

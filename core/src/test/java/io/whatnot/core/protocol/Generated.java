@@ -269,6 +269,7 @@ public final class Generated {
                 () -> new Result.CacheChanges(
                         number(),
                         number(),
+                        number(),
                         List.of(new Result.CacheChange(
                                 number(),
                                 CacheKeys.of(CacheKeys.item(CacheKeys.Kind.KEY, random.nextInt(256), random.nextInt())),

@@ -9,7 +9,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.state.State;
-import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.node.net.LoopScheduler;
 import io.whatnot.node.raft.base.FatalError;
@@ -20,7 +19,7 @@ import io.whatnot.node.raft.jraft.JRaftNodes;
 import io.whatnot.node.raft.jraft.JRaftOptions;
 import io.whatnot.node.raft.jraft.JRaftQueues;
 import io.whatnot.node.raft.jraft.RaftProcessors;
-import io.whatnot.node.raft.jraft.ReadIndexCall;
+import io.whatnot.node.raft.jraft.ReadIndexProcessor;
 import io.whatnot.node.raft.log.ReplicaStore;
 import io.whatnot.node.raft.log.SizedLogStorage;
 import io.whatnot.node.raft.transport.CommitNotices;
@@ -47,11 +46,6 @@ import org.slf4j.LoggerFactory;
 public final class Replica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
-    /** A change of the voters usually takes a few milliseconds. A read waits for it for half a second. */
-    private static final int READ_TRIES = 100;
-
-    private static final long READ_PAUSE_MILLIS = 5;
-
     private final ReplicaOptions options;
     private final ReplicaStore store;
     private final SizedLogStorage storage;
@@ -73,7 +67,8 @@ public final class Replica implements AutoCloseable {
     private final ReplicaDigests digests;
     private final UserLists users;
     private final NodeLevels levels;
-    private final Scheduler timers;
+    private final EarlyCommits earlyCommits;
+    private final ReadIndexes reads;
     private final List<RpcProcessor<?>> processors;
     private volatile ReplicatedLog.@Nullable Listener listener;
     private volatile @Nullable LogStateMachine machine;
@@ -116,7 +111,8 @@ public final class Replica implements AutoCloseable {
                     fatal.stop(why);
                 });
         this.users = new UserLists(rules.self(), rules::keepersOfUsers, () -> listener, peers);
-        this.timers = peers.timers();
+        this.earlyCommits = new EarlyCommits(rules.self(), rules::configuration, store.isOnDisk());
+        this.reads = new ReadIndexes(this::node, this::serves, rules, earlyCommits, port, peers.timers());
         this.levels = new NodeLevels(
                 rules.name(), options.levelMax(), heap, this::coveredRevision, this::others, peers, users::own);
         RaftRpcServer server = port.server();
@@ -133,9 +129,8 @@ public final class Replica implements AutoCloseable {
                 port.threads(),
                 rules,
                 early,
-                this::answersReadIndexes,
                 () -> stopping,
-                List.of(digests, levels));
+                List.of(digests, levels, new ReadIndexProcessor(port.threads(), reads)));
     }
 
     private List<PeerId> others() {
@@ -189,6 +184,7 @@ public final class Replica implements AutoCloseable {
                 nodeOptions, store, queues, options.electionTimeoutMillis(), options.electionDelayMillisMax());
         nodeOptions.setFsm(fsm);
         nodeOptions.setNotices(notices);
+        nodeOptions.setOutgoingEntries(earlyCommits::sending);
         nodeOptions.setLoop(port.loop());
         nodeOptions.setScheduler(scheduler);
         // A leader serves nobody until it has applied all entries, so let another node win. If none can, little time is
@@ -270,57 +266,7 @@ public final class Replica implements AutoCloseable {
     }
 
     public void readIndex(ReplicatedLog.ReadIndexCallback callback) {
-        readIndex(callback, READ_TRIES);
-    }
-
-    private void readIndex(ReplicatedLog.ReadIndexCallback callback, int triesLeft) {
-        Node running = node;
-        if (running == null) {
-            callback.failed("the node is not running");
-            return;
-        }
-        boolean leads = running.isLeader();
-        if (leads && !serves()) {
-            callback.failed("this node is the leader, but has not begun its epoch yet");
-            return;
-        }
-        ReadIndexCall call = new ReadIndexCall(checked(callback, running, leads, triesLeft), timers);
-        try {
-            running.readIndex(new byte[0], call);
-        } catch (IllegalStateException e) {
-            call.fail(String.valueOf(e.getMessage()));
-        }
-    }
-
-    /** Asks again if the rules don't trust the leader's answer. */
-    private ReplicatedLog.ReadIndexCallback checked(
-            ReplicatedLog.ReadIndexCallback callback, Node running, boolean led, int triesLeft) {
-        return new ReplicatedLog.ReadIndexCallback() {
-            @Override
-            public void caughtUp() {
-                boolean leads = led || running.isLeader();
-                String fenced = leads ? rules.whyFenced() : "";
-                if (!fenced.isEmpty()) {
-                    callback.failed(fenced);
-                } else if (!leads || rules.trustsReadIndex(running)) {
-                    callback.caughtUp();
-                } else if (triesLeft > 1) {
-                    port.runAfter(READ_PAUSE_MILLIS, () -> readIndex(callback, triesLeft - 1));
-                } else {
-                    callback.failed("a change of the voters is not committed yet");
-                }
-            }
-
-            @Override
-            public void failed(String why) {
-                callback.failed(why);
-            }
-        };
-    }
-
-    private boolean answersReadIndexes() {
-        Node running = node;
-        return serves() && rules.whyFenced().isEmpty() && (running == null || rules.trustsReadIndex(running));
+        reads.ask(callback);
     }
 
     /**
@@ -376,6 +322,7 @@ public final class Replica implements AutoCloseable {
     }
 
     private void afterApplying() {
+        reads.applied(appliedIndex());
         rules.applied();
         LogStateMachine fsm = machine;
         Node running = node;

@@ -117,7 +117,6 @@ final class BrokenStreamTest {
                         new JRaftFollower(self.toString(), () -> null, voter, server, leader),
                         scheduler,
                         1_000),
-                () -> true,
                 () -> false,
                 List.of(new NodeLevels(
                         "n2",

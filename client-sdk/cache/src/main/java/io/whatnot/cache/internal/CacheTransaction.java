@@ -94,6 +94,10 @@ public final class CacheTransaction implements CacheScope {
         return true;
     }
 
+    public boolean hasEvictions() {
+        return !evictions.isEmpty();
+    }
+
     public synchronized boolean hasLoads() {
         return !loads.isEmpty();
     }
@@ -118,6 +122,11 @@ public final class CacheTransaction implements CacheScope {
     /** Whether its end, which sends its evictions, is the next thing that happens. */
     public boolean isCompleting() {
         return isCompleting && isOpen();
+    }
+
+    /** Its commit has an {@link UnknownOutcome}. */
+    public void mayCommitLater() {
+        evictions.hide();
     }
 
     /**

@@ -86,6 +86,10 @@ public final class Evictions {
         }
     }
 
+    synchronized boolean isEmpty() {
+        return batches.isEmpty();
+    }
+
     synchronized boolean has(TransactionalCache<?> cache, Object key) {
         Batch batch = batches.get(cache);
         return batch != null && (batch.all != null || batch.hasGroup || batch.keys.containsKey(key));
@@ -99,6 +103,19 @@ public final class Evictions {
                 other.add(batch.cache, null, batch.all);
             }
             batch.change.close();
+        }
+    }
+
+    /** Their change has an {@link UnknownOutcome}, so evicting once is not enough. Call it before they are sent. */
+    public synchronized void hide() {
+        for (Batch batch : batches.values()) {
+            try {
+                if (!batch.isEmpty()) {
+                    batch.cache.adapted().hide(batch.all != null ? null : batch.keys.keySet());
+                }
+            } catch (RuntimeException ofKeyText) {
+                batch.cache.adapted().hide(null);
+            }
         }
     }
 

@@ -227,6 +227,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     private CoherentCache<Object, ValueWrapper> build(String name) {
         try {
             CoherentCache.Builder<Object> builder = CoherentCache.in(namespace, "/caches/" + SubPath.escape(name))
+                    .announcesChanges()
                     .keyText(new SpringKeyText(name));
             options.accept(name, builder);
             return builder.build();

@@ -1,13 +1,22 @@
 package io.whatnot.client.internal.coherence;
 
 import io.whatnot.client.Namespace;
-import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.base.RestartableTimer;
+import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.read.WriteTimes;
+import io.whatnot.client.internal.coherence.write.Announcement;
+import io.whatnot.client.internal.coherence.write.CacheWriter;
+import io.whatnot.client.internal.coherence.write.Mark;
+import io.whatnot.client.internal.coherence.write.MarkedCommit;
+import io.whatnot.client.internal.coherence.write.Registration;
+import io.whatnot.client.internal.coherence.write.Update;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +28,13 @@ import org.jspecify.annotations.Nullable;
  * filled entry, if you got one. To write, use a {@link WriteSet}, {@link #update} or {@link #mark}.
  */
 public final class Coherence {
-    final CacheState cache;
+    final CacheClient client;
+    final CacheClient.Cache cache;
     private final WriteTimes times;
     private final long droppedBefore;
 
-    Coherence(CacheState cache, WriteTimes times) {
+    private Coherence(CacheClient client, CacheClient.Cache cache, WriteTimes times) {
+        this.client = client;
         this.cache = cache;
         this.times = times;
         this.droppedBefore = times.droppedStripes();
@@ -49,16 +60,17 @@ public final class Coherence {
                     + namespace.getClass().getName() + "; let its method element call the wrapped namespace");
         }
         CacheClient client = owner.caches();
-        return client.context
-                .lock()
-                .get(() -> client.at(inner, paths).open(entriesMax, readerTimeout.toMillis(), clockNanos));
+        return client.context.lock().get(() -> {
+            CacheClient.Cache cache = client.at(inner, paths);
+            return new Coherence(client, cache, cache.reader().open(entriesMax, readerTimeout.toMillis(), clockNanos));
+        });
     }
 
     // ---- reading
 
     /** Subscribes in the background, unless the client has. The future completes when the very first attempt has ended, and never fails. */
     public CompletableFuture<Void> subscribe() {
-        return cache.subscription.want();
+        return cache.reader().want();
     }
 
     /**
@@ -72,21 +84,12 @@ public final class Coherence {
 
     /** The same for the item of a key or a group. */
     public <V extends @Nullable Object> @Nullable Entry<V> beginLoad(long key, long @Nullable [] groups) {
-        if (!cache.subscription.mayServe()) {
-            return null;
-        }
-        long generation =
-                cache.client.generation(); // first, because an update is known before the generation of its keys begins
-        if (cache.isUpdating(key) || cache.isMarked(key, groups)) {
-            return null;
-        }
-        times.loadBegins(key);
-        return new Entry<>(times, key, groups, generation);
+        return cache.reader().beginLoad(times, key, groups);
     }
 
     /** Whether the cache hears from the cluster. */
     public boolean mayServe() {
-        return cache.subscription.mayServe();
+        return cache.reader().mayServe();
     }
 
     /** How often all entries of a stripe were dropped together. */
@@ -96,36 +99,67 @@ public final class Coherence {
 
     // ---- writing
 
-    /** Begins a change of the data, which must be ended. Nothing is locked meanwhile. */
-    public Announcement announce() {
-        return cache.client.context.lock().get(() -> new Announcement(cache));
+    private <T> T write(Function<CacheWriter, T> step) {
+        return client.context.lock().get(() -> step.apply(cache.writer()));
     }
 
-    /** Keeps the client registered from its next write on, for changes that it does not announce, until the cache is garbage. */
+    /** Begins a change of the data, which must be ended. Nothing is locked meanwhile. */
+    public Announcement announce() {
+        return write(CacheWriter::announce);
+    }
+
+    /** Keeps the client registered, for changes that it does not announce, until the cache is garbage. */
     public void stayRegistered() {
-        if (!cache.registration.stays) {
-            cache.client.context.lock().run(() -> cache.registration.stays = !cache.client.hasLeft());
+        Registration registration = cache.writer().registration;
+        if (!registration.stays()) {
+            client.context.lock().run(() -> registration.stay(true));
         }
+    }
+
+    /**
+     * The same, and registers it now. The future never fails. It completes after this time at the latest, and at once while the client
+     * is known to be without its cluster.
+     */
+    public CompletableFuture<Void> register(Duration patience) {
+        return write(writer -> {
+            writer.registration.stay(true);
+            CompletableFuture<Void> registered = writer.registration.ensure();
+            CompletableFuture<Void> waited = new CompletableFuture<>();
+            if (awaitsStart() || !client.slowRegistration.isDone()) {
+                waited.complete(null);
+                return waited;
+            }
+            RestartableTimer timer = client.context.timer(() -> {
+                client.slowRegistration = registered;
+                client.context.lock().later(() -> waited.complete(null));
+            });
+            timer.start(patience.toMillis());
+            registered.whenComplete((nothing, failure) -> {
+                client.context.lock().run(timer::stop);
+                waited.complete(null);
+            });
+            return waited;
+        });
     }
 
     /** Whether the readers would drop the cache if this process died now. */
     public boolean isRegistered() {
-        return cache.client.context.lock().get(cache.registration::isConfirmed);
+        return write(writer -> writer.registration.isConfirmed());
     }
 
     /**
      * Begins an update of some keys, at least one.
      *
-     * @param owner that of the lease. A write inside an update must have the same, or it may wait for the outer one
+     * @param owner that of the lease. An update inside another must have the same, or it may wait for the outer one
      * @param wait for readers and other writers
      */
     public Update update(CacheKeys keys, String owner, Duration wait) {
-        return new Update(cache, keys, owner, wait);
+        return new Update(cache.writer(), cache.namespace(), keys, owner, wait);
     }
 
     /** Whether the client's own instance has yet to get its cluster. That can take longer than a mark lasts. */
     public boolean awaitsStart() {
-        return cache.client.context.start().isAwaited();
+        return client.context.start().isAwaited();
     }
 
     /**
@@ -134,36 +168,26 @@ public final class Coherence {
      * @param groups groups that cover all the keys. They are marked instead if this client has too many marks
      */
     public MarkedCommit mark(CacheKeys keys, Collection<Long> groups) {
-        return cache.client.context.lock().get(() -> new MarkedCommit(cache, keys, groups));
+        return write(writer -> writer.mark(keys, groups, Mark.WAIT, false));
     }
 
     /**
-     * Marks groups for at least half a {@linkplain Mark#TTL ttl}, for a change whose commit nobody reports. The future completes when
-     * no process serves or stores their keys. It does so where no user's code may run.
-     */
-    public CompletableFuture<Void> hide(Collection<Long> groups) {
-        return cache.client.context.lock().get(() -> {
-            WhatnotException refusal = cache.refusal();
-            return refusal != null
-                    ? CompletableFuture.failedFuture(refusal)
-                    : Mark.allReady(cache.sharedMarks.cover(groups, Mark.WAIT));
-        });
-    }
-
-    /**
-     * The same, but the half ttl begins when the writer has ended. The client keeps marking the groups also if the future fails.
+     * Marks groups until half a {@linkplain Mark#TTL ttl} after their writer has ended, for changes whose commit nobody reports. The future
+     * completes when no process serves or stores their keys. It does so where no user's code may run. If it fails, the client keeps trying.
      *
      * @param goesOn the same object for all changes of a writer. Any thread may ask it under the client lock, so it must be quick
      */
     public CompletableFuture<Void> hideWhile(Collection<Long> groups, BooleanSupplier goesOn) {
-        return cache.client.context.lock().get(() -> {
-            cache.markRenewal.add(groups, goesOn);
-            return hide(groups);
-        });
+        return write(writer -> writer.hideWhile(groups, goesOn));
+    }
+
+    /** The same for the keys of a change that has failed, but may still be committed. */
+    public CompletableFuture<Void> hideUnknown(CacheKeys keys) {
+        return write(writer -> writer.hideUnknown(keys));
     }
 
     @Override
     public String toString() {
-        return cache.toString();
+        return cache.paths().toString();
     }
 }

@@ -1,47 +1,48 @@
 package io.whatnot.client.internal.coherence;
 
+import io.whatnot.client.internal.coherence.write.Invalidator;
+import io.whatnot.client.internal.coherence.write.Registration;
 import io.whatnot.core.model.CacheKeys;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Collects the keys of several caches, whose data has changed. Those of one namespace of one client take effect together. If an
- * invalidation fails, the client repeats it until it succeeds. For one thread. {@link Coherence#update} explains owner and wait.
+ * invalidation fails, the client repeats it until it succeeds. For one thread.
  */
 public final class WriteSet {
-    private record Destination(CacheClient client, String namespace) {}
+    private record Destination(Invalidator invalidator, String namespace) {}
 
-    private final Map<Destination, Map<CacheState, CacheKeys>> parts = new LinkedHashMap<>();
+    private final Map<Destination, Map<Registration, CacheKeys>> parts = new LinkedHashMap<>();
 
     public WriteSet add(Coherence coherence, CacheKeys keys) {
-        CacheState cache = coherence.cache;
         if (keys.size() > 0) {
-            parts.computeIfAbsent(
-                            new Destination(cache.client, cache.paths.namespace()), unused -> new LinkedHashMap<>())
-                    .merge(cache, keys, CacheKeys::and);
+            Destination to = new Destination(
+                    coherence.client.invalidator, coherence.cache.paths().namespace());
+            parts.computeIfAbsent(to, unused -> new LinkedHashMap<>())
+                    .merge(coherence.cache.writer().registration, keys, CacheKeys::and);
         }
         return this;
     }
 
     /** For a thread that waits. The future completes where no user's code may run. */
-    public CompletableFuture<Void> invalidate(String owner, Duration wait) {
-        return forAll(invalidation -> invalidation.run(owner, wait));
+    public CompletableFuture<Void> invalidate(Duration wait) {
+        return forAll((invalidator, keys) -> invalidator.run(keys, wait));
     }
 
     /** The future is for the user. It fails at once if the client is cut off, or too many of these calls are running. */
-    public CompletableFuture<Void> invalidateUnattended(String owner, Duration wait) {
-        return forAll(invalidation -> invalidation.runUnattended(owner, wait));
+    public CompletableFuture<Void> invalidateUnattended(Duration wait) {
+        return forAll((invalidator, keys) -> invalidator.runUnattended(keys, wait));
     }
 
-    private CompletableFuture<Void> forAll(Function<Invalidation, CompletableFuture<Void>> run) {
-        CompletableFuture<Void> all = null;
-        for (Map<CacheState, CacheKeys> keys : parts.values()) {
-            CompletableFuture<Void> next = run.apply(new Invalidation(keys));
-            all = all == null ? next : CompletableFuture.allOf(all, next);
-        }
-        return all == null ? CompletableFuture.completedFuture(null) : all;
+    private CompletableFuture<Void> forAll(
+            BiFunction<Invalidator, Map<Registration, CacheKeys>, CompletableFuture<Void>> run) {
+        return parts.entrySet().stream()
+                .map(part -> run.apply(part.getKey().invalidator, new LinkedHashMap<>(part.getValue())))
+                .reduce(CompletableFuture::allOf)
+                .orElse(CompletableFuture.completedFuture(null));
     }
 }

@@ -11,8 +11,9 @@ public interface CallHandler {
      *
      * @param epoch the epoch to which the deadlines in the result belong
      * @param certainUntilMillis if not 0, the session is certain only until this cluster time
+     * @param readersHaveIt whether a write of coherent caches has reached all readers
      */
-    record Answered(Result result, long epoch, long certainUntilMillis) {
+    record Answered(Result result, long epoch, long certainUntilMillis, boolean readersHaveIt) {
         /** Returns the part of a session's deadline that the client may count on. */
         public long certain(long deadlineMillis) {
             return certainUntilMillis == 0 ? deadlineMillis : Math.min(deadlineMillis, certainUntilMillis);

@@ -36,6 +36,9 @@ public final class ClusterView {
     private KnownRevisions revisions = new KnownRevisions();
     private @Nullable String leader;
     private int turn;
+
+    /** Whether a node has last said that the own instance commits entries on arrival. */
+    private boolean isOwnInstanceEarly;
     /** The endpoint of the elastic node in this process; null if there is none. */
     private @Nullable String ownInstance;
     /** Reads that node's status within the process. */
@@ -97,6 +100,21 @@ public final class ClusterView {
         members.forEach(member -> nodes.computeIfAbsent(member, each -> new KnownNode(each, false)));
         nodes.values().forEach(node -> node.listed(members.contains(node.endpoint)));
         nodes.values().removeIf(node -> !node.configured && !node.isMember() && !node.endpoint.equals(leader));
+    }
+
+    void earlyMembersAre(List<String> reported) {
+        isOwnInstanceEarly = ownInstance != null && reported.contains(ownInstance);
+    }
+
+    /** The own instance, if it answers sooner than the leader would; otherwise null. */
+    public @Nullable String earlyInstance() {
+        return isOwnInstanceEarly ? ownInstance : null;
+    }
+
+    /** Whether it does, and has neither failed nor lagged lately. */
+    public boolean hasGoodEarlyInstance() {
+        String own = earlyInstance();
+        return own != null && !isAvoided(own) && !isLagging(own);
     }
 
     // ---- which cluster
@@ -290,7 +308,7 @@ public final class ClusterView {
         return ownInstance != null;
     }
 
-    private boolean isOwnInstance(String endpoint) {
+    boolean isOwnInstance(String endpoint) {
         return endpoint.equals(ownInstance);
     }
 

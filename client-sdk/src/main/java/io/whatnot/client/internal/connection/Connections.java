@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps one connection for calls: to the leader, if it is known and reachable. Guarded by the client lock.
+ * Keeps one connection for calls: to the leader, if it is known and reachable. But the client of an elastic instance stays at its own
+ * node while that commits entries on arrival, which saves a round trip. Guarded by the client lock.
  *
  * <p>If the connection breaks, the client tries the next node. In all other cases it first opens a candidate, and moves
  * when that answers. If the reason was silence, it moves only if the first node is still silent by then. The cause may
@@ -41,6 +42,9 @@ final class Connections {
 
     /** Connections to new members can wait until the first requests are done. */
     private static final long FIRST_STANDBY_MILLIS = 1_000;
+
+    /** The leader may know a little earlier than the own instance that this is a voter. */
+    private static final long OWN_AGAIN_MILLIS = 500;
 
     /** What the sender of calls must know. */
     interface Listener {
@@ -81,7 +85,7 @@ final class Connections {
     private final ClusterView view;
     private final Listener listener;
     private final RestartableTimer nextAttempt;
-    private final RestartableTimer nextTryOfLeader;
+    private final RestartableTimer nextMove;
     private final RestartableTimer nextLook;
     private final RestartableTimer nextStandby;
 
@@ -90,6 +94,12 @@ final class Connections {
     private @Nullable Outage outage;
     /** Failed attempts to reach the leader since the last connection to it was open. */
     private int leaderFailures;
+    /** The client does not return to its own instance before this time. */
+    private long ownAgainNanos;
+
+    /** The leader that the own instance has last named, until the client has tried it. */
+    private @Nullable String lostLeader;
+
     /** Since when the node reports that it reaches no leader. */
     private OptionalLong leaderlessSinceNanos = OptionalLong.empty();
     /** The last failure since a node answered; empty if there was none. */
@@ -103,8 +113,9 @@ final class Connections {
         this.wire = wire;
         this.view = view;
         this.listener = listener;
+        this.ownAgainNanos = context.nanoTime();
         this.nextAttempt = context.timer(this::attempt);
-        this.nextTryOfLeader = context.timer(this::goToLeader);
+        this.nextMove = context.timer(this::goToBest);
         this.nextLook = context.timer(this::look);
         this.nextStandby = context.timer(this::standBy);
     }
@@ -229,7 +240,7 @@ final class Connections {
             if (chosen.isStandby && !old.isSilent()) { // the old node or this process was only slow
                 view.answered(old.endpoint);
                 dismiss(now);
-                goToLeader();
+                goToBest();
                 return false;
             }
             if (now.endpoint.equals(old.leader)) {
@@ -255,6 +266,12 @@ final class Connections {
         String endpoint = leader.getEndpoint();
         view.leaderIs(endpoint.isEmpty() ? null : endpoint);
         view.membersAre(leader.getMembersList());
+        view.earlyMembersAre(leader.getEarlyMembersList());
+        if (view.isOwnInstance(from.endpoint) && !endpoint.isEmpty()) {
+            boolean stays = view.earlyInstance() != null;
+            lostLeader = stays && !leader.getHere() ? endpoint : null;
+            shunOwnInstance(stays ? 0 : OWN_AGAIN_MILLIS);
+        }
         if (view.hasOwnInstance()) {
             nextStandby.start(FIRST_STANDBY_MILLIS);
         }
@@ -262,27 +279,47 @@ final class Connections {
         if (!endpoint.isEmpty()) {
             leaderlessSinceNanos = OptionalLong.empty();
         }
-        if (candidate != null && candidate.connection.endpoint.equals(endpoint)) {
+        if (candidate != null && candidate.connection.endpoint.equals(bestFor(from))) {
             candidate = new Candidate(candidate.connection, candidate.reason, false);
         } else if (candidate != null) {
             dismiss(candidate.connection);
             candidate = null;
         }
-        goToLeader();
+        goToBest();
     }
 
-    /** Connects to the leader that the node named. If that failed lately, tries later: the node names it only once. */
-    private void goToLeader() {
-        nextTryOfLeader.stop();
+    private void shunOwnInstance(long millis) {
+        ownAgainNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    /** The leader that the node has named, or the own instance. Empty if the node knows no leader. */
+    private String bestFor(ControlConnection from) {
+        String own = view.earlyInstance();
+        if (own == null || from.leader.isEmpty() || view.isLagging(own)) {
+            return from.leader;
+        }
+        boolean isWelcome = context.nanoTime() - ownAgainNanos >= 0 && !view.isAvoided(own);
+        return isWelcome || own.equals(from.endpoint) ? own : from.leader;
+    }
+
+    /** Connects to the best node. If that failed lately, tries later: the node names it only once. */
+    private void goToBest() {
+        nextMove.stop();
         ControlConnection from = open();
-        if (from == null || candidate != null || from.leader.isEmpty() || from.leader.equals(from.endpoint)) {
+        if (from == null || candidate != null || from.leader.isEmpty()) {
             return;
         }
-        long avoidedMillis = view.avoidedForMillis(from.leader);
-        if (avoidedMillis > 0) {
-            nextTryOfLeader.start(Math.max(avoidedMillis, TRIES_OF_LEADER.millis(leaderFailures, context.random())));
+        String best = bestFor(from);
+        long avoidedMillis = view.avoidedForMillis(best);
+        if (best.equals(from.endpoint)) {
+            if (view.earlyInstance() != null && !view.isOwnInstance(best)) {
+                nextMove.start(OWN_AGAIN_MILLIS);
+            }
+        } else if (avoidedMillis > 0) {
+            nextMove.start(Math.max(avoidedMillis, TRIES_OF_LEADER.millis(leaderFailures, context.random())));
         } else {
-            candidate = new Candidate(connect(from.leader), "it is the leader", false);
+            candidate = new Candidate(
+                    connect(best), best.equals(from.leader) ? "it is the leader" : "it is this process", false);
         }
     }
 
@@ -300,14 +337,16 @@ final class Connections {
         }
         if (leaderlessSinceNanos.isEmpty()) {
             leaderlessSinceNanos = OptionalLong.of(context.nanoTime());
-        } else if (context.nanoTime() - leaderlessSinceNanos.getAsLong() > LEADERLESS_NANOS && !shouldStay()) {
-            leaderlessSinceNanos = OptionalLong.empty();
-            leave(refused.message());
+        } else if (context.nanoTime() - leaderlessSinceNanos.getAsLong() > LEADERLESS_NANOS) {
+            if (current == null || !view.isBestToWaitAt(current.endpoint)) {
+                leaderlessSinceNanos = OptionalLong.empty();
+                leave(refused.message());
+            } else if (lostLeader != null && candidate == null) { // perhaps only the own node is cut off from it
+                candidate = new Candidate(connect(lostLeader), refused.message(), false);
+                lostLeader = null;
+                shunOwnInstance(TRIES_OF_LEADER.millis(0, context.random()));
+            }
         }
-    }
-
-    private boolean shouldStay() {
-        return current != null && view.isBestToWaitAt(current.endpoint);
     }
 
     // ---- leaving
@@ -337,7 +376,7 @@ final class Connections {
         candidate = null;
         if (isReached()) {
             leaderFailures++;
-            goToLeader();
+            goToBest();
         } else {
             countFailure();
         }
@@ -363,7 +402,7 @@ final class Connections {
 
     /** Closes all connections. The caller must not call {@link #need} afterwards. */
     void close() {
-        List.of(nextAttempt, nextTryOfLeader, nextLook, nextStandby).forEach(RestartableTimer::stop);
+        List.of(nextAttempt, nextMove, nextLook, nextStandby).forEach(RestartableTimer::stop);
         if (candidate != null) {
             candidate.connection.close();
         }

@@ -29,9 +29,13 @@ final class ControlConnection extends NodeStream<V1.Call, V1.ControlFrame, V1.Co
     /** How many of the calls the node may hold on purpose. */
     private int held;
 
+    /** When it last answered a call that needs the leader. */
+    private long servedNanos;
+
     ControlConnection(ClientContext context, Connections owner, String endpoint) {
         super(context, endpoint);
         this.owner = owner;
+        this.servedNanos = context.nanoTime();
     }
 
     void add(PendingCall call) {
@@ -44,6 +48,12 @@ final class ControlConnection extends NodeStream<V1.Call, V1.ControlFrame, V1.Co
         PendingCall call = calls.remove(callId);
         held -= call != null && call.holdNanos() > 0 ? 1 : 0;
         return call;
+    }
+
+    void answered(PendingCall call) {
+        if (call.needsLeader()) {
+            servedNanos = context.nanoTime();
+        }
     }
 
     /** How many calls the node should answer as soon as it can. */
@@ -64,7 +74,10 @@ final class ControlConnection extends NodeStream<V1.Call, V1.ControlFrame, V1.Co
             if (waited <= SILENT_NANOS + call.holdNanos()) {
                 continue;
             }
-            if (silentNanos() > SILENT_NANOS || (call.priority == Priority.GATE && waited > CONNECT_NANOS)) {
+            // A follower still answers reads if its connection for commands to the leader is dead.
+            boolean isForwarded = call.needsLeader() && !leader.isEmpty() && !leader.equals(endpoint);
+            long silent = isForwarded ? context.nanoTime() - servedNanos : silentNanos();
+            if (silent > SILENT_NANOS || (call.priority == Priority.GATE && waited > CONNECT_NANOS)) {
                 return true;
             }
         }

@@ -173,7 +173,7 @@ public final class RequestSender {
         call.sentLeaseNanos = listener.leaseNanos();
         to.add(call);
         V1.Call.Builder message = V1.Call.newBuilder().setId(call.callId).setTrace(call.span.context());
-        call.writeTo(message);
+        call.writeTo(message.setFirstAttempt(call.isCommand() && call.attempts == 1));
         to.send(message.build());
     }
 
@@ -242,6 +242,7 @@ public final class RequestSender {
                 PendingCall call = from.remove(answer.getId());
                 if (call != null) {
                     call.state = State.PAUSED;
+                    from.answered(call);
                     answered(call, from, answer, frame.getRevision());
                 }
             }
@@ -293,7 +294,8 @@ public final class RequestSender {
             return;
         }
         listener.timeSeen(call.sentLeaseNanos, answer.getTime(), revision);
-        Answered answered = new Answered(result, Revision.epochOf(revision), answer.getCertainUntil());
+        Answered answered =
+                new Answered(result, Revision.epochOf(revision), answer.getCertainUntil(), answer.getReadersHaveIt());
         if (result instanceof Refused refused) {
             switch (call.reactTo(refused, answer.getNotProposed())) {
                 case FINISH -> finish(call, answered, refused.code().name());

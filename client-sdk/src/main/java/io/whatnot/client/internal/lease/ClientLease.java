@@ -76,9 +76,6 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     /** Completes when the cluster no longer has the lease, as far as the client can tell. */
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
-    /** The revision of its release; 0 until the cluster has confirmed that. */
-    volatile long releasedAt;
-
     ClientLease(
             LeaseKeeper keeper,
             ClientSession session,
@@ -330,14 +327,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
                         owner,
                         new LeaseCommand.Release(sequence()),
                         Deadlines.NONE,
-                        CallHandler.of(
-                                answer -> {
-                                    releasedAt = answer.result() instanceof Result.Done end
-                                            ? end.revision().value()
-                                            : 0;
-                                    done.run();
-                                },
-                                why -> done.run()));
+                        CallHandler.whenDone(done));
     }
 
     @Override

@@ -118,6 +118,6 @@ final class Reclaiming implements CallHandler {
 
     @Override
     public void failed(WhatnotException why) {
-        onEnd.accept(new Answered(new Refused(why.code(), why.explanation()), epoch, 0));
+        onEnd.accept(new Answered(new Refused(why.code(), why.explanation()), epoch, 0, false));
     }
 }

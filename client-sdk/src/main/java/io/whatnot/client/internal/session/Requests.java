@@ -116,7 +116,7 @@ public final class Requests {
         return Deadlines.at(context.requestDeadline());
     }
 
-    private static Revision revisionOf(Result result) {
+    public static Revision revisionOf(Result result) {
         if (result instanceof Result.Written written) {
             return written.revision();
         } else if (result instanceof Result.Done done) {

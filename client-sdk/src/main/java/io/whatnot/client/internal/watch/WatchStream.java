@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -122,7 +123,9 @@ public final class WatchStream {
         if (watch.phase() != Phase.WAITING) {
             return;
         }
-        if (preferred == null || !view.good().contains(preferred)) {
+        if (view.hasGoodEarlyInstance()) {
+            preferred = Objects.requireNonNull(view.earlyInstance());
+        } else if (preferred == null || !view.good().contains(preferred)) {
             preferred = view.next();
         }
         String endpoint = watch.search.hasAsked(preferred) ? notAsked(watch.search) : preferred;
@@ -252,7 +255,7 @@ public final class WatchStream {
         }
     }
 
-    /** Also moves each watch that another node may serve, if this node lags. */
+    /** Also moves each watch that another node may serve, if this node lags, or the own instance has its events sooner. */
     private void progress(WatchConnection from, V1.Progress message) {
         view.membersAre(message.getMembersList());
         Set<Long> behind = Set.copyOf(message.getBehindList());
@@ -265,6 +268,14 @@ public final class WatchStream {
                             "{} is more than a second behind the leader; moving a watch to another node",
                             from.endpoint);
                     watch.leave(from.endpoint + " lags");
+                    place(watch);
+                }
+            }
+        } else if (view.hasGoodEarlyInstance() && !from.endpoint.equals(view.earlyInstance()) && behind.isEmpty()) {
+            for (ClientSubscription watch : from.watches()) {
+                if (watch.phase() == Phase.SERVED
+                        && !watch.search.hasAsked(Objects.requireNonNull(view.earlyInstance()))) {
+                    watch.leave("this process has its events sooner");
                     place(watch);
                 }
             }

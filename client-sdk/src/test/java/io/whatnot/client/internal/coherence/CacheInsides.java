@@ -1,5 +1,7 @@
 package io.whatnot.client.internal.coherence;
 
+import io.whatnot.client.internal.coherence.read.KnownWrites;
+import io.whatnot.client.internal.coherence.read.ReaderInsides;
 import io.whatnot.core.model.CacheKeys;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -14,30 +16,30 @@ public final class CacheInsides {
 
     /** Does what the garbage collector does when the application has forgotten the cache. */
     public static void forget(Coherence cache) {
-        cache.cache.times.clear();
+        ReaderInsides.forget(cache.cache.reader().writes());
     }
 
     /** Records a key in one cache, and runs out of memory before the next cache of the same step. */
     public static void runOutOfMemoryBetween(Coherence first, Coherence second, KeyHash key) {
-        Map<CacheState, CacheKeys> written = new LinkedHashMap<>();
-        written.put(first.cache, CacheKeys.of(key.asKey()));
-        written.put(second.cache, CacheKeys.of(key.asKey()));
-        Map<CacheState, CacheKeys> updating = new AbstractMap<>() {
+        Map<KnownWrites, CacheKeys> written = new LinkedHashMap<>();
+        written.put(first.cache.reader().writes(), CacheKeys.of(key.asKey()));
+        written.put(second.cache.reader().writes(), CacheKeys.of(key.asKey()));
+        Map<KnownWrites, CacheKeys> updating = new AbstractMap<>() {
             @Override
             public @Nullable CacheKeys get(Object cache) {
-                if (cache.equals(second.cache)) {
+                if (cache.equals(second.cache.reader().writes())) {
                     throw new OutOfMemoryError("planted");
                 }
                 return null;
             }
 
             @Override
-            public Set<Map.Entry<CacheState, CacheKeys>> entrySet() {
+            public Set<Map.Entry<KnownWrites, CacheKeys>> entrySet() {
                 return Set.of();
             }
         };
-        CacheClient client = first.cache.client;
-        client.context.lock().run(() -> client.drop(written, updating));
+        CacheClient client = first.client;
+        client.context.lock().run(() -> client.generations.drop(written, updating));
     }
 
     public static CacheKeys keys(Collection<KeyHash> keys) {

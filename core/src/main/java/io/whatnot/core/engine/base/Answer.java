@@ -15,14 +15,24 @@ import io.whatnot.core.state.State;
  * @param timeMillis a cluster time no earlier than the receipt of the call; 0 if the answer cannot guarantee one
  * @param notProposed whether the call was refused before it reached the log
  * @param certainUntilMillis if not 0, the client may count on its session only until this cluster time
+ * @param readersHaveIt whether the call was a write of coherent caches, and no reader serves its keys any more
  */
-public record Answer(Result result, long timeMillis, boolean notProposed, long certainUntilMillis) {
+public record Answer(
+        Result result, long timeMillis, boolean notProposed, long certainUntilMillis, boolean readersHaveIt) {
     public Answer(Result result, long timeMillis, boolean notProposed) {
-        this(result, timeMillis, notProposed, 0);
+        this(result, timeMillis, notProposed, 0, false);
     }
 
     public Answer certainUntil(long millis) {
-        return new Answer(result, timeMillis, notProposed, millis);
+        return new Answer(result, timeMillis, notProposed, millis, readersHaveIt);
+    }
+
+    public Answer at(long millis) {
+        return new Answer(result, millis, notProposed, certainUntilMillis, readersHaveIt);
+    }
+
+    public Answer afterReaders() {
+        return new Answer(result, timeMillis, notProposed, certainUntilMillis, true);
     }
 
     /** Receives an answer. Called once, on any thread; must not block. */

@@ -39,7 +39,7 @@ public interface ReplicatedLog extends AutoCloseable {
     void append(long term, byte[] entry, Context context);
 
     /**
-     * Confirms with a majority the commit index at the time of this call. Notifies {@code callback} once this node has
+     * Confirms with a majority an index that covers all entries that any node has applied at the time of this call. Notifies {@code callback} once this node has
      * applied up to that index. Works on any node that knows the leader.
      */
     void readIndex(ReadIndexCallback callback);
@@ -390,6 +390,9 @@ public interface ReplicatedLog extends AutoCloseable {
 
         /** Called on any thread when the members' client endpoints, as known to this node, change. */
         void members(List<String> endpoints);
+
+        /** The same for the members that commit entries on arrival, whose own clients need not go to the leader. */
+        default void earlyMembers(List<String> endpoints) {}
 
         /** This node's answer to {@link #askUsers}. Called on any thread. */
         default StoredUsers storedUsers() {

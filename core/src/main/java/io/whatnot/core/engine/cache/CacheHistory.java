@@ -25,7 +25,9 @@ public final class CacheHistory {
     enum Kind {
         /** Readers must drop keys. */
         WRITTEN,
-        /** An update or a mark has begun or ended. */
+        /** A mark has begun or ended. */
+        MARKS,
+        /** Beside 0.6: one of its updates has. */
         UPDATES,
         /** A reader has come or gone, which the other readers need not know. */
         READERS
@@ -83,15 +85,14 @@ public final class CacheHistory {
         Target locked = event.target();
         if (locked == null && section.equals(CachePaths.MARKS)) {
             add(new Event(
-                    revision,
-                    cache,
-                    Kind.UPDATES,
-                    event.change() == Change.DELETED ? CacheKeys.NONE : writtenBy(event)));
+                    revision, cache, Kind.MARKS, event.change() == Change.DELETED ? CacheKeys.NONE : writtenBy(event)));
         } else if (locked == null) {
             CacheKeys written = section.equals(CachePaths.WRITERS) ? writtenBy(event) : CacheKeys.NONE;
             if (written.size() > 0) {
                 add(new Event(revision, cache, Kind.WRITTEN, written));
             }
+        } else if (event.note().equals(CachePaths.UPDATE_LABEL)) {
+            return; // its mark tells the readers
         } else if (section.equals(CachePaths.UPDATES)) {
             add(new Event(revision, cache, Kind.UPDATES, CacheKeys.NONE));
         } else if (locked.mode() == Mode.SHARED) {

@@ -2,75 +2,111 @@ package io.whatnot.core.engine.cache;
 
 import io.whatnot.core.engine.cache.CacheHistory.Event;
 import io.whatnot.core.engine.cache.CacheLeases.Subscriber;
+import io.whatnot.core.engine.cache.Notices.Notice;
+import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
-import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Right;
-import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
-import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.rules.AccessRules;
+import io.whatnot.core.state.tree.Elements;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The caches at one revision, as the leader sees them. It makes the answers to polls. For one thread at a time. */
+/** The caches as the leader sees them: at one revision, and with the writes that it has proposed since. For one thread at a time. */
 final class CacheView {
-    /** Bounds the size of an answer. Further caches are emptied. */
-    private static final int ANSWER_ITEMS_MAX = 50_000;
+    /** The leader reads all marks again when one begins or ends. Beyond so many items, repeated ones included, they stand for all keys. */
+    private static final int ITEMS_READ_MAX = 100_000;
 
+    /** Finding a mark costs about as much as reading so many items. */
+    private static final int ITEMS_PER_MARK_MIN = 10;
+
+    final Notices notices;
     private final CacheHistory history;
 
-    /** Those that have subscribers and were asked for. Each event of a lease or a mark removes its cache. */
+    // Of the caches that have subscribers and were asked for, until they change.
     private final Map<CachePaths, CacheLeases> leases = new HashMap<>();
+    private final Map<CachePaths, CacheKeys> hidden = new HashMap<>();
 
     private State state;
 
     CacheView(CacheHistory history) {
         this.history = history;
         this.state = history.state();
+        this.notices = new Notices(state.revision());
     }
 
     State state() {
         return state;
     }
 
-    /** Moves to a later state of the history. Returns the events on the way; null if some are missing, and the leases must be forgotten. */
+    /** Returns whether the readers may hear of it now. */
+    boolean announce(long session, Notice notice) {
+        if (state.sessions().get(session) == null
+                || notice.writes.stream().anyMatch(write -> refuse(session, Right.WRITE, write.cache()) != null)
+                || !notices.add(notice, state.revision())) {
+            return false;
+        }
+        notice.writes.stream().filter(write -> write.mark() != null).forEach(write -> hidden.remove(write.cache()));
+        return true;
+    }
+
+    /**
+     * Moves to a later state of the history. Returns the events on the way, and one for each mark whose notice has had no effect; null if
+     * some are missing.
+     */
     @Nullable
     List<Event> advanceTo(State next) {
         long before = state.revision();
         state = next;
+        List<Notice> retracted = notices.settle(state.revision());
         List<Event> events = eventsAfter(before);
         if (events == null) {
             return null;
         }
+        for (Notice notice : retracted) {
+            notice.writes.forEach(write ->
+                    events.add(new Event(Long.MAX_VALUE, write.cache(), CacheHistory.Kind.MARKS, CacheKeys.NONE)));
+        }
         for (Event event : events) {
             if (event.kind() != CacheHistory.Kind.WRITTEN) {
+                hidden.remove(event.cache());
+            }
+            if (event.kind() == CacheHistory.Kind.READERS || event.kind() == CacheHistory.Kind.UPDATES) {
                 leases.remove(event.cache());
             }
         }
         return events;
     }
 
-    /** Returns null if some are missing. */
+    /** Call it if events were missed. */
+    void forget() {
+        leases.clear();
+        hidden.clear();
+    }
+
+    /** Returns a new list; null if some are missing. */
     @Nullable
     List<Event> eventsAfter(long revision) {
-        return revision == state.revision() ? List.of() : history.between(revision, state.revision());
+        return revision == state.revision() ? new ArrayList<>(0) : history.between(revision, state.revision());
     }
 
-    void forgetLeases() {
-        leases.clear();
+    /** The history has all events after this revision. */
+    long completeAfter() {
+        return history.completeAfter();
     }
 
-    CacheLeases leasesOf(CachePaths cache) {
+    /** By their sessions. */
+    Map<Long, List<Subscriber>> subscribersOf(CachePaths cache) {
+        return leasesOf(cache).subscribers();
+    }
+
+    private CacheLeases leasesOf(CachePaths cache) {
         CacheLeases known = leases.get(cache);
         if (known == null) {
             known = CacheLeases.of(cache, state);
@@ -81,108 +117,51 @@ final class CacheView {
         return known;
     }
 
+    /** What readers must neither serve nor store. */
+    CacheKeys hiddenIn(CachePaths cache) {
+        CacheKeys known = hidden.get(cache);
+        if (known == null) {
+            List<CacheKeys> lists = marksOf(cache);
+            lists.add(leasesOf(cache).updating());
+            known = CacheKeys.union(lists);
+            if (leases.containsKey(cache)) {
+                hidden.put(cache, known);
+            }
+        }
+        return known;
+    }
+
+    private List<CacheKeys> marksOf(CachePaths cache) {
+        Map<AbsolutePath, CacheKeys> proposed = notices.marksOf(cache);
+        List<CacheKeys> marks = new ArrayList<>(proposed.values());
+        AbsolutePath section;
+        try {
+            section = cache.resolve(CachePaths.MARKS);
+        } catch (IllegalArgumentException noRoom) {
+            return marks;
+        }
+        if (state.elements().get(cache.namespace(), section) != null) {
+            Iterator<Elements.Placed> all = state.elements().below(cache.namespace(), section, false, section);
+            int items = marks.stream().mapToInt(CacheKeys::size).sum();
+            while (all.hasNext() && items <= ITEMS_READ_MAX) {
+                Elements.Placed stored = all.next();
+                if (!proposed.containsKey(stored.path())) {
+                    CacheKeys mark = CacheKeys.decode(stored.element().value().buffer());
+                    items += Math.max(ITEMS_PER_MARK_MIN, mark.size());
+                    marks.add(mark);
+                }
+            }
+            if (items > ITEMS_READ_MAX) {
+                return new ArrayList<>(List.of(CacheKeys.ALL));
+            }
+        }
+        return marks;
+    }
+
     /** Returns null if the session's user has the right at the cache. */
     Result.@Nullable Refused refuse(long session, Right right, CachePaths cache) {
         return state.access().isOn()
                 ? AccessRules.refuse(state, session, right, cache.namespace(), cache.root())
                 : null;
-    }
-
-    /** What readers must hear of these events. A cache in which only an update has begun or ended has no keys. */
-    static Map<CachePaths, CacheKeys> newsIn(List<Event> events) {
-        if (events.isEmpty()) {
-            return Map.of();
-        }
-        Map<CachePaths, List<CacheKeys>> parts = new LinkedHashMap<>();
-        for (Event event : events) {
-            if (event.kind() != CacheHistory.Kind.READERS) {
-                parts.computeIfAbsent(event.cache(), cache -> new ArrayList<>()).add(event.written());
-            }
-        }
-        Map<CachePaths, CacheKeys> news = new LinkedHashMap<>();
-        parts.forEach((cache, keys) -> news.put(cache, CacheKeys.union(keys)));
-        return news;
-    }
-
-    /** The answer for a session: the news of its subscriptions, and all that those which join have missed. */
-    Result changes(long session, Map<CachePaths, CacheKeys> news, List<V1.JoinCache> joins) {
-        Changes changes = new Changes(session);
-        if (!joins.isEmpty() && !addJoins(changes, joins)) {
-            return new Result.Refused(
-                    ErrorCode.UNAVAILABLE, "the leader does not know the lease of a subscription to a cache");
-        }
-        news.forEach((cache, written) -> {
-            for (Subscriber subscriber : leasesOf(cache).subscribers().getOrDefault(session, List.of())) {
-                changes.addIfAbsent(subscriber.lease().sequence(), cache, written);
-            }
-        });
-        return new Result.CacheChanges(state.revision(), state.timeMillis(), List.copyOf(changes.byLease.values()));
-    }
-
-    /** Reads the history only once, because thousands of caches can join together. Returns false if a lease is unknown. */
-    private boolean addJoins(Changes changes, List<V1.JoinCache> joins) {
-        long completeAfter = Math.max(1, history.completeAfter());
-        long from = joins.stream()
-                .mapToLong(V1.JoinCache::getAfter)
-                .filter(after -> after >= completeAfter)
-                .reduce(state.revision(), Math::min);
-        List<Event> events = eventsAfter(from);
-        Map<CachePaths, List<Event>> byCache =
-                events == null ? Map.of() : events.stream().collect(Collectors.groupingBy(Event::cache));
-        Set<CachePaths> joined = new HashSet<>();
-        for (V1.JoinCache join : joins) {
-            Lease lease = state.locks().lease(new LeaseId(changes.session, join.getLease()));
-            CachePaths cache = lease == null
-                    ? null
-                    : CachePaths.around(
-                            lease.namespace(), lease.targets().get(0).path());
-            if (cache == null) {
-                return false;
-            }
-            boolean isKnown = joined.add(cache)
-                    && events != null
-                    && join.getAfter() >= from
-                    && join.getAfter() <= state.revision();
-            CacheKeys missed =
-                    isKnown ? writtenAfter(join.getAfter(), byCache.getOrDefault(cache, List.of())) : CacheKeys.ALL;
-            changes.addIfAbsent(join.getLease(), cache, missed);
-        }
-        return true;
-    }
-
-    private static CacheKeys writtenAfter(long revision, List<Event> events) {
-        return CacheKeys.union(events.stream()
-                .filter(event -> event.revision() > revision)
-                .map(Event::written)
-                .toList());
-    }
-
-    /** An answer while it is made. */
-    private final class Changes {
-        final long session;
-        final Map<Long, Result.CacheChange> byLease = new LinkedHashMap<>();
-        private int items;
-
-        Changes(long session) {
-            this.session = session;
-        }
-
-        void addIfAbsent(long lease, CachePaths cache, CacheKeys written) {
-            Result.Refused denied = refuse(session, Right.WATCH, cache);
-            byLease.putIfAbsent(
-                    lease,
-                    denied != null
-                            ? new Result.CacheChange(lease, CacheKeys.ALL, CacheKeys.NONE, denied.message())
-                            : new Result.CacheChange(
-                                    lease,
-                                    bounded(written),
-                                    bounded(leasesOf(cache).updating()),
-                                    ""));
-        }
-
-        private CacheKeys bounded(CacheKeys keys) {
-            items += keys.size();
-            return items > ANSWER_ITEMS_MAX && keys.size() > 1 ? CacheKeys.ALL : keys;
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.base.Greeting;
+import io.whatnot.core.engine.ingress.RequestHandler.Arrival;
 import io.whatnot.core.engine.leader.DecodedRequest;
 import io.whatnot.core.engine.read.CatchUp;
 import io.whatnot.core.engine.read.Reader;
@@ -129,12 +130,23 @@ public final class ControlHub {
 
     /** Notifies all clients of the current leader. */
     public synchronized void leaderIs(V1.Leader now) {
-        tell(now.toBuilder().addAllMembers(leader.getMembersList()).build());
+        tell(leader.toBuilder()
+                .setEndpoint(now.getEndpoint())
+                .setHere(now.getHere())
+                .build());
     }
 
     /** Sends the members' endpoints to all clients, so that they can reconnect if the nodes they know are gone. */
     public synchronized void membersAre(List<String> endpoints) {
         tell(leader.toBuilder().clearMembers().addAllMembers(endpoints).build());
+    }
+
+    /** Tells all clients which members commit entries on arrival. */
+    public synchronized void earlyMembersAre(List<String> endpoints) {
+        tell(leader.toBuilder()
+                .clearEarlyMembers()
+                .addAllEarlyMembers(endpoints)
+                .build());
     }
 
     private void tell(V1.Leader now) {
@@ -266,6 +278,12 @@ public final class ControlHub {
             return hello != null && hello.getForwards();
         }
 
+        private Arrival arrivalOf(V1.Call call) {
+            return forwards()
+                    ? Arrival.FORWARDED
+                    : call.getFirstAttempt() ? Arrival.FIRST_ATTEMPT : Arrival.ANY_ATTEMPT;
+        }
+
         private void call(V1.Call call) {
             counters.count(Counter.REQUESTS_RECEIVED);
             Tracing.Span span = call.getTrace().isEmpty()
@@ -318,6 +336,7 @@ public final class ControlHub {
                     case REQUEST ->
                         request(
                                 handler.decode(call.getRequest()).sentBy(number, forwards() ? call.getSender() : 0),
+                                arrivalOf(call),
                                 before,
                                 sink);
                     case READ -> {
@@ -370,7 +389,7 @@ public final class ControlHub {
             return call.hasRead() || call.hasCache() ? reply.encoded() : reply;
         }
 
-        private void request(DecodedRequest decoded, int before, Answer.Sink sink) {
+        private void request(DecodedRequest decoded, Arrival arrival, int before, Answer.Sink sink) {
             if (!hasRoomFor(before, decoded.isPriority(), sink)) {
                 return;
             }
@@ -384,7 +403,7 @@ public final class ControlHub {
                 sink.answer(unattached(request.session()));
                 return;
             }
-            Runnable handle = () -> handler.handle(decoded, peer, forwards(), attaching(request.command(), sink));
+            Runnable handle = () -> handler.handle(decoded, peer, arrival, attaching(request.command(), sink));
             if (request.session() <= machine.state().revision()) {
                 handle.run();
             } else {

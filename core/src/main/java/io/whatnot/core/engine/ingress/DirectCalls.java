@@ -57,11 +57,11 @@ public final class DirectCalls {
         }
         long session = request.session();
         if (session == 0 || catchUp.has(session)) {
-            handler.handle(encoded, peer, false, sink);
+            handler.handle(encoded, peer, RequestHandler.Arrival.ANY_ATTEMPT, sink);
         } else {
             catchUp.whenApplied(
                     session,
-                    state -> handler.handle(encoded, peer, false, sink),
+                    state -> handler.handle(encoded, peer, RequestHandler.Arrival.ANY_ATTEMPT, sink),
                     () -> sink.answer(Answer.notKnownYet(session)));
         }
     }

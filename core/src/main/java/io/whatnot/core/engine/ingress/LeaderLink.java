@@ -52,6 +52,9 @@ public final class LeaderLink {
     private @Nullable String leader;
     private @Nullable LeaderStream current;
 
+    /** The calls of this thread wait for the end of {@link #gather}. If another thread takes its place, they only leave sooner. */
+    private volatile @Nullable Thread gathering;
+
     public LeaderLink(
             String clusterName, LongSupplier clusterId, NamespaceStateMachine machine, Wire wire, Counters counters) {
         this.clusterName = clusterName;
@@ -79,6 +82,23 @@ public final class LeaderLink {
 
     synchronized boolean knowsLeader() {
         return leader != null;
+    }
+
+    /** Runs a task that forwards several requests, so that they share a frame, and thus an entry. */
+    void gather(Runnable requests) {
+        gathering = Thread.currentThread();
+        try {
+            requests.run();
+        } finally {
+            gathering = null;
+            LeaderStream to;
+            synchronized (this) {
+                to = current;
+            }
+            if (to != null) {
+                to.flush();
+            }
+        }
     }
 
     /** Forwards a request to the leader and passes the answer to {@code sink}. */
@@ -192,7 +212,17 @@ public final class LeaderLink {
         }
 
         private void send(V1.Call.Builder call) {
-            Objects.requireNonNull(outbox).add(call.build());
+            Objects.requireNonNull(outbox).queue(call.build());
+            if (Thread.currentThread() != gathering) {
+                flush();
+            }
+        }
+
+        void flush() {
+            Outbox<V1.Call, V1.ControlFrame> open = Objects.requireNonNull(outbox);
+            if (open.bytes() > 0) {
+                open.send();
+            }
         }
 
         /** Ignores the answer: if the attach is refused, the next request is refused too; see {@link #detached}. */
@@ -251,7 +281,8 @@ public final class LeaderLink {
                         ResultCodec.decode(answer.getResult()),
                         time,
                         answer.getNotProposed(),
-                        answer.getCertainUntil());
+                        answer.getCertainUntil(),
+                        answer.getReadersHaveIt());
             } catch (IllegalArgumentException e) {
                 return Answer.unknown("the leader's answer can't be read by this node's version: " + e.getMessage());
             }

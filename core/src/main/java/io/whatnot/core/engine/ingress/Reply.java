@@ -41,6 +41,7 @@ sealed interface Reply {
                     .setTime(answer.timeMillis())
                     .setNotProposed(answer.notProposed())
                     .setCertainUntil(answer.certainUntilMillis())
+                    .setReadersHaveIt(answer.readersHaveIt())
                     .build();
         }
 

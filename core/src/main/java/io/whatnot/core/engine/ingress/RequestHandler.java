@@ -32,6 +32,16 @@ public final class RequestHandler {
     private final AccessGate accessGate;
     private final ReplicatedLog log;
     private final LeaderLink link;
+    private final EarlyAnswers early;
+
+    /** How a request has come to this node. */
+    enum Arrival {
+        /** From a client that has never sent it before. */
+        FIRST_ATTEMPT,
+        ANY_ATTEMPT,
+        /** Its sender claims to be a node that forwards it. */
+        FORWARDED
+    }
 
     public RequestHandler(
             int levelMax,
@@ -39,13 +49,15 @@ public final class RequestHandler {
             Leadership leadership,
             AccessGate accessGate,
             ReplicatedLog log,
-            LeaderLink link) {
+            LeaderLink link,
+            EarlyAnswers early) {
         this.levelMax = levelMax;
         this.machine = machine;
         this.leadership = leadership;
         this.accessGate = accessGate;
         this.log = log;
         this.link = link;
+        this.early = early;
     }
 
     /**
@@ -79,18 +91,15 @@ public final class RequestHandler {
     void gather(Runnable requests) {
         LeaderTerm term = leadership.serving();
         if (term == null) {
-            requests.run();
+            link.gather(requests);
         } else {
             term.gather(requests);
         }
     }
 
-    /**
-     * Checks a request, then refuses, proposes or forwards it.
-     *
-     * @param forwarded whether the sender claims to be a node that forwards the request
-     */
-    void handle(DecodedRequest asSent, Peer peer, boolean forwarded, Answer.Sink sink) {
+    /** Checks a request, then refuses, proposes or forwards it. */
+    void handle(DecodedRequest asSent, Peer peer, Arrival arrival, Answer.Sink sink) {
+        boolean forwarded = arrival == Arrival.FORWARDED;
         LeaderTerm term = leadership.serving();
         DecodedRequest decoded = withUser(asSent, peer, forwarded, term != null);
         Command command = decoded.request().command();
@@ -110,7 +119,7 @@ public final class RequestHandler {
         } else if (term != null) {
             term.propose(decoded, sink);
         } else if (mayForward(forwarded, sink)) {
-            link.forward(decoded, sink);
+            link.forward(decoded, arrival == Arrival.FIRST_ATTEMPT ? early.expect(decoded.request(), sink) : sink);
         }
     }
 

@@ -35,9 +35,7 @@ final class FencedPromises {
     /** Returns an answer that promises nothing new. */
     Answer shown(Answer answer) {
         long shown = shown(answer.timeMillis());
-        return shown == answer.timeMillis()
-                ? answer
-                : new Answer(answer.result(), shown, answer.notProposed(), answer.certainUntilMillis());
+        return shown == answer.timeMillis() ? answer : answer.at(shown);
     }
 
     /** Returns an answer that confirms a session until that deadline at most. */

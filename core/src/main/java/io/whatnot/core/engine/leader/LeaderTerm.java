@@ -136,7 +136,12 @@ public final class LeaderTerm {
 
     /** Refuses a client's request, or appends it to the log. */
     public void propose(DecodedRequest request, Answer.Sink sink) {
-        requests.propose(request, ttlSharing.guard(request.request().command(), sink));
+        Objects.requireNonNull(caches)
+                .propose(
+                        request.request(),
+                        sink,
+                        last -> requests.propose(
+                                request, ttlSharing.guard(request.request().command(), last)));
     }
 
     /** Answers a call of a coherent cache, now or later. */

@@ -3,6 +3,7 @@ package io.whatnot.core.engine.leader;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.base.ReplicatedLog.Memory;
 import io.whatnot.core.engine.base.ReplicatedLog.NodeLevel;
+import io.whatnot.core.engine.cache.CacheWrite;
 import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Command;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the nodes from running out of memory. The leader refuses commands that grow the state once the state no longer
  * fits into its own heap or a follower's. Every node holds the whole state, so the smallest heap sets the limit.
  *
- * <p>Elements and values are refused first. Sessions, locks and other additions are refused only when a heap is nearly
+ * <p>Elements and values are refused first. Sessions, locks, the writes of caches and other additions are refused only when a heap is nearly
  * full, so a cluster that is full of values still serves clients. Commands that free memory are never refused.
  */
 public final class MemoryLimit {
@@ -73,10 +74,11 @@ public final class MemoryLimit {
             return null;
         }
         Command command = request.command();
-        boolean addsElements = addsElements(command, state, Viewer.ofSession(state, request.session()));
-        if (!addsElements && addsNothingElse(command)) {
+        boolean grows = addsElements(command, state, Viewer.ofSession(state, request.session()));
+        if (!grows && addsNothingElse(command)) {
             return null;
         }
+        boolean addsElements = grows && CacheWrite.changesIn(command).isEmpty();
         for (NodeLevel node : nodes()) {
             Memory memory = node.memory();
             long most = addsElements ? memory.stateBytesMax() : Memory.withReserve(memory.stateBytesMax());

@@ -17,6 +17,7 @@ import io.whatnot.core.state.queries.WorkEstimate;
 import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
@@ -42,6 +43,9 @@ public final class Proposer {
 
     /** An entry in flight for this long waits for a disk or a network. The next request then starts a second entry. */
     static final long SLOW_MILLIS = 5;
+
+    /** The maximum if even the quickest entry is slow. The nodes are far apart then, and no request should wait a round trip for another. */
+    static final int DISTANT_ENTRIES_MAX = 8;
 
     /** The limits of an entry, in requests and (approximately) bytes. Its work has a limit too, so it takes milliseconds to apply. */
     static final int REQUESTS_MAX = 1_024;
@@ -74,6 +78,9 @@ public final class Proposer {
     private final AtomicInteger rounds = new AtomicInteger();
     private volatile boolean isStopped;
     private volatile boolean tickWanted;
+
+    /** The shortest time that an entry of this term has taken; 0 before the first. */
+    private volatile long quickestNanos;
     /** The cluster's initial feature level, to be set by the next entry; 0 for none. */
     private final AtomicInteger foundingLevel = new AtomicInteger();
 
@@ -203,6 +210,9 @@ public final class Proposer {
 
     private boolean mayPropose() {
         int inFlight = underWay.get();
+        if (inFlight > 0 && quickestNanos >= TimeUnit.MILLISECONDS.toNanos(SLOW_MILLIS)) {
+            return inFlight < DISTANT_ENTRIES_MAX;
+        }
         if (inFlight >= ENTRIES_MAX) {
             return false;
         }
@@ -291,7 +301,9 @@ public final class Proposer {
         /** The entry was applied here. */
         public void applied(List<Result> results, long timeMillis) {
             if (log.usesNetwork()) {
-                linger.entryApplied(sinks.size(), waiting.get(), ageNanos());
+                long tookNanos = Math.max(1, ageNanos());
+                quickestNanos = quickestNanos == 0 ? tookNanos : Math.min(quickestNanos, tookNanos);
+                linger.entryApplied(sinks.size(), waiting.get(), tookNanos);
             }
             for (; answered < sinks.size(); answered++) {
                 sinks.get(answered).answer(new Answer(results.get(answered), timeMillis, false));

@@ -2,6 +2,7 @@ package io.whatnot.core.state.commands;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ElementCommand;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class ElementCommands {
     /** A session may have this many times more ephemeral elements than locks, which must all end in one revision. */
     private static final int EPHEMERALS_PER_OWNED = 20;
+
+    /** Readers would keep old values if a full namespace stopped the writers of their caches. */
+    private static final int RESERVE_FOR_CACHES = 10_000;
 
     private ElementCommands() {}
 
@@ -253,7 +257,8 @@ final class ElementCommands {
             refused = Elements.refuseBelowPassing(closest, path);
         }
         int count = state.elements.count(namespace);
-        if (refused == null && !missing.isEmpty() && count + missing.size() > state.settings.elementsMax()) {
+        int reserve = state.level() >= FeatureLevel.FIFTEENTH && CachePaths.isOfWrite(path) ? RESERVE_FOR_CACHES : 0;
+        if (refused == null && !missing.isEmpty() && count + missing.size() - reserve > state.settings.elementsMax()) {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
                     "namespace " + namespace + " has " + count + " elements; with " + path

@@ -279,7 +279,12 @@ public final class SimulatedCluster {
     private void reportMembers() {
         List<String> members =
                 Stream.concat(addresses.values().stream(), learners.stream()).toList();
-        nodes.values().forEach(node -> node.process.after(0, () -> node.engine.members(members)));
+        List<String> early = names.size() <= 3 ? endpoints() : List.of();
+        nodes.values()
+                .forEach(node -> node.process.after(0, () -> {
+                    node.engine.members(members);
+                    node.engine.earlyMembers(early);
+                }));
     }
 
     /**

@@ -42,7 +42,7 @@ public final class SimulatedLog {
         void replica(String node, long index, State state, boolean restored);
     }
 
-    private record Committed(@Nullable ByteString entry) {}
+    private record Committed(@Nullable ByteString entry, long appendedNanos) {}
 
     private static final class Pending {
         final @Nullable ByteString entry;
@@ -88,6 +88,9 @@ public final class SimulatedLog {
     private long slowNanos;
 
     private boolean asksAgain;
+
+    /** The time of each message between two nodes; 0 if it is random. */
+    private long distanceNanos;
 
     private record Image(long index, ByteString bytes) {}
 
@@ -298,6 +301,22 @@ public final class SimulatedLog {
         }
     }
 
+    /** No node has the entries that are not committed, so the next leader keeps none. */
+    public void loseUncommitted() {
+        tail.stream()
+                .filter(pending -> pending.port != null && pending.context != null)
+                .forEach(pending -> pending.port.doomed.add(pending.context));
+        tail.clear();
+    }
+
+    /**
+     * From now on each message takes this time, and entries and read indexes need as many as in a real node. With up to three voters, a
+     * follower has an entry before the leader knows that it is committed, and its own question confirms the leader.
+     */
+    public void spread(long oneWayNanos) {
+        distanceNanos = oneWayNanos;
+    }
+
     /** From now on replication takes that much longer. */
     public void slowDown(long byNanos) {
         slowNanos = byNanos;
@@ -331,7 +350,7 @@ public final class SimulatedLog {
 
     private void replicate(Pending pending) {
         long delay = MILLI / 5 + chance.nextLong(chance.nextInt(16) == 0 ? 20 * MILLI : 2 * MILLI) + slowNanos;
-        simulation.after(delay, () -> {
+        simulation.after(distanceNanos != 0 ? distanceNanos : delay, () -> {
             pending.replicated = true;
             commitMore();
         });
@@ -342,7 +361,7 @@ public final class SimulatedLog {
         Port leads = leader;
         while (leads != null && !tail.isEmpty() && tail.getFirst().replicated && hasQuorum(leads)) {
             Pending pending = tail.removeFirst();
-            committed.add(new Committed(pending.entry));
+            committed.add(new Committed(pending.entry, pending.appendedNanos));
             long index = committed.size();
             if (pending.entry == null) {
                 termBeginsAt = index;
@@ -449,6 +468,11 @@ public final class SimulatedLog {
 
         @Override
         public void readIndex(ReadIndexCallback callback) {
+            if (distanceNanos != 0) {
+                long index = committed.size();
+                process.after((this == leader || voters <= 3 ? 2 : 4) * distanceNanos, () -> await(index, callback));
+                return;
+            }
             boolean deposed = toldTerm != 0 && (leader != this || toldTerm != term);
             process.after(MILLI / 10 + chance.nextLong(2 * MILLI), () -> {
                 Port leads = leader;
@@ -546,8 +570,14 @@ public final class SimulatedLog {
                 pumping = true;
                 long delay = chance.nextLong(chance.nextInt(8) == 0 ? 8 * MILLI : MILLI / 2);
                 long until = Math.max(lagsUntil, isolatedUntil) - simulation.nanos();
-                process.after(Math.max(delay, until), this::applyMore);
+                process.after(distanceNanos != 0 ? nanosUntilNext() : Math.max(delay, until), this::applyMore);
             }
+        }
+
+        private long nanosUntilNext() {
+            int messages = this == leader ? 2 : voters <= 3 ? 1 : 3;
+            return Math.max(
+                    0, committed.get((int) applied).appendedNanos + messages * distanceNanos - simulation.nanos());
         }
 
         private void applyMore() {
@@ -556,7 +586,7 @@ public final class SimulatedLog {
                 pump();
                 return;
             }
-            int many = 1 + chance.nextInt(8);
+            int many = distanceNanos != 0 ? 1 : 1 + chance.nextInt(8);
             for (int i = 0; i < many && applied < committed.size() && !closed; i++) {
                 applyNext();
             }

@@ -85,6 +85,7 @@ public final class SimulatedNetwork {
     private long frames;
     private long lastLine;
     private long handshakeNanosMax;
+    private long distanceNanos;
 
     /**
      * A network of nobody.
@@ -233,7 +234,16 @@ public final class SimulatedNetwork {
         return until != null && until > simulation.nanos();
     }
 
+    /** From now on each frame between two hosts takes this time. A process named {@code at-NODE} is on the host of that node. */
+    public void spread(long oneWayNanos) {
+        distanceNanos = oneWayNanos;
+    }
+
     private long delay(String from, String to) {
+        if (distanceNanos != 0) {
+            boolean isLocal = from.equals("at-" + to) || to.equals("at-" + from);
+            return isLocal ? 1 : distanceNanos;
+        }
         long delay = MILLI / 20 + chance.nextLong(chance.nextInt(16) == 0 ? 15 * MILLI : MILLI / 2);
         if (isNode(from) && isNode(to) && chance.nextInt(3) == 0) {
             // Nodes forward requests and answers to each other here; the log goes another way. So a follower can apply

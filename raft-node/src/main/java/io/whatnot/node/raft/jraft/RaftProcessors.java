@@ -5,8 +5,6 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -14,7 +12,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
@@ -36,7 +33,6 @@ public final class RaftProcessors {
             Executor executor,
             Voter voter,
             EarlyElection early,
-            BooleanSupplier serves,
             BooleanSupplier stopping,
             List<RpcProcessor<?>> ours) {
         Appends appends = new Appends(executor);
@@ -45,7 +41,6 @@ public final class RaftProcessors {
         all.add(new SnapshotChunks(executor));
         all.add(new InstallSnapshotRequestProcessor(executor));
         all.add(new PingRequestProcessor(executor));
-        all.add(new ReadIndexes(executor, serves));
         all.add(new Votes(executor, voter, early));
         all.add(new TimeoutsNow(executor, () -> !voter.mayStand(), stopping));
         all.forEach(server::registerProcessor);
@@ -152,34 +147,6 @@ public final class RaftProcessors {
                     .setTerm(request.getTerm())
                     .setSuccess(false)
                     .build();
-        }
-    }
-
-    /** Answers read index requests only if this leader may, both before and after JRaft has confirmed them. */
-    private static final class ReadIndexes extends ReadIndexRequestProcessor {
-        private static final Message REFUSAL =
-                ReadIndexResponse.newBuilder().setIndex(0).setSuccess(false).build();
-
-        private final BooleanSupplier serves;
-
-        ReadIndexes(Executor executor, BooleanSupplier serves) {
-            super(executor);
-            this.serves = serves;
-        }
-
-        @Override
-        public Message processRequest0(RaftServerService service, ReadIndexRequest request, RpcRequestClosure done) {
-            if (!serves.getAsBoolean()) {
-                return REFUSAL;
-            }
-            RpcRequestClosure checked =
-                    new RpcRequestClosure(done.getRpcCtx(), ReadIndexResponse.getDefaultInstance()) {
-                        @Override
-                        public void sendResponse(Message response) {
-                            done.sendResponse(serves.getAsBoolean() ? response : REFUSAL);
-                        }
-                    };
-            return super.processRequest0(service, request, checked);
         }
     }
 }

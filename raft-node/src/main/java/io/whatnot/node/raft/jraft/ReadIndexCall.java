@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import io.whatnot.core.engine.base.ReplicatedLog.ReadIndexCallback;
 import io.whatnot.core.time.Scheduler;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +20,13 @@ public final class ReadIndexCall extends ReadIndexClosure {
     private static final long NO_TIMEOUT = -1;
 
     private final AtomicReference<@Nullable ReadIndexCallback> unanswered;
+    private final Executor afterwards;
     private final Scheduler.Timer timeout;
 
-    public ReadIndexCall(ReadIndexCallback callback, Scheduler timers) {
+    /** @param afterwards runs its task when all else is applied that the read must see */
+    public ReadIndexCall(ReadIndexCallback callback, Executor afterwards, Scheduler timers) {
         super(NO_TIMEOUT);
+        this.afterwards = afterwards;
         this.unanswered = new AtomicReference<>(callback);
         this.timeout = TIMEOUT_MILLIS < 0
                 ? () -> {}
@@ -31,11 +35,15 @@ public final class ReadIndexCall extends ReadIndexClosure {
 
     @Override
     public void run(Status status, long index, byte[] context) {
-        timeout.cancel();
-        if (!status.isOk()) {
-            tell(status.getErrorMsg());
-            return;
+        if (status.isOk()) {
+            afterwards.execute(this::succeed);
+        } else {
+            fail(status.getErrorMsg());
         }
+    }
+
+    private void succeed() {
+        timeout.cancel();
         ReadIndexCallback callback = unanswered.getAndSet(null);
         if (callback != null) {
             callback.caughtUp();

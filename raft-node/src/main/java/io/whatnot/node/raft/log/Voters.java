@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 public record Voters(long term, long index, List<String> voters, List<String> old, List<String> learners) {
     public static final Voters NONE = new Voters(0, 0, List.of(), List.of());
 
+    /** Of so many voters, any two are a majority. */
+    public static final int PAIR_IS_MAJORITY_MAX = 3;
+
     public Voters {
         voters = voters.stream().sorted().toList();
         old = old.stream().sorted().toList();

@@ -69,6 +69,11 @@ public final class CommitNotices {
         to.sentIndex = lastIndex(request);
     }
 
+    /** Whether the request leaves its follower with entries that it can't commit yet. */
+    static boolean isNeededAfter(AppendEntriesRequest request) {
+        return request.getCommittedIndex() < lastIndex(request);
+    }
+
     private static long lastIndex(AppendEntriesRequest request) {
         return request.getPrevLogIndex() + request.getEntriesCount();
     }

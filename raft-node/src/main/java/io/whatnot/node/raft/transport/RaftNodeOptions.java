@@ -1,6 +1,7 @@
 package io.whatnot.node.raft.transport;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.whatnot.core.time.Scheduler;
@@ -23,6 +24,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private @Nullable Predicate<String> neededWhenIdle;
     private LongSupplier clusterId = () -> 0;
     private UnaryOperator<String> redirection = UnaryOperator.identity();
+    private UnaryOperator<AppendEntriesRequest> outgoingEntries = UnaryOperator.identity();
     private BooleanSupplier readyToLead = () -> true;
     private BooleanSupplier silent = () -> false;
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
@@ -61,6 +63,15 @@ public final class RaftNodeOptions extends NodeOptions {
     /** Enables commit notices to followers; see {@link CommitNotices}. */
     public void setNotices(CommitNotices notices) {
         this.notices = notices;
+    }
+
+    /** Sees each request with entries just before it is sent, and returns what to send. */
+    public void setOutgoingEntries(UnaryOperator<AppendEntriesRequest> filter) {
+        this.outgoingEntries = filter;
+    }
+
+    AppendEntriesRequest outgoing(AppendEntriesRequest entries) {
+        return outgoingEntries.apply(entries);
     }
 
     /** Puts the connections for entries on this loop. */

@@ -155,9 +155,13 @@ public final class RaftRpcClient implements RpcClient {
         if (message instanceof RequestVoteRequest vote && !vote.getPreVote()) {
             answer = votes(mine).standing(to, vote.getTerm(), answer);
         }
-        CommitNotices notices = mine.notices();
-        if (notices != null && message instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
-            answer = noting(notices, to, append, answer);
+        if (message instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
+            AppendEntriesRequest sent = mine.outgoing(append);
+            CommitNotices notices = mine.notices();
+            if (notices != null && CommitNotices.isNeededAfter(sent)) {
+                answer = noting(notices, to, sent, answer);
+            }
+            message = sent;
         }
         RaftStream stream = streams.to(mine.redirect(to), lane, mine);
         if (message instanceof InstallSnapshotRequest) {

@@ -243,7 +243,6 @@ public final class RaftTargets {
                                 new JRaftFollower(endpoint, () -> null, voter, server, client),
                                 scheduler,
                                 1_000),
-                        () -> true,
                         () -> false,
                         List.of(
                                 new Bootstrap(

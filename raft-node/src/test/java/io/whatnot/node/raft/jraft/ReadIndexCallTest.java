@@ -31,7 +31,7 @@ final class ReadIndexCallTest {
             }
         };
         callback = new WeakReference<>(reads);
-        return new ReadIndexCall(reads, clock);
+        return new ReadIndexCall(reads, Runnable::run, clock);
     }
 
     @Test

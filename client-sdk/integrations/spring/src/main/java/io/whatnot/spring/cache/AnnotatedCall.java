@@ -41,7 +41,10 @@ record AnnotatedCall(
     }
 
     /** Evicts although the method has failed, in which case Spring does not. The method may have committed a change by itself. */
-    void evictAfterFailure() {
+    void evictAfterFailure(boolean mayCommitLater) {
+        if (mayCommitLater) {
+            call.mayCommitLater();
+        }
         if (!replayEvictions(call)) {
             call.clearAtEnd();
             clearWithTransaction();

@@ -1,8 +1,13 @@
 package io.whatnot.spring.cache;
 
 import io.whatnot.cache.internal.JdbcTransactions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHandle;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -24,20 +29,42 @@ final class BoundConnections {
     /** Whether the commit may be a rollback without an error. See {@link JdbcTransactions#hasFailed}. */
     static boolean haveFailed() {
         try {
-            return TransactionSynchronizationManager.getResourceMap().values().stream()
-                    .anyMatch(resource -> (HAS_JDBC && hasFailedInJdbc(resource))
-                            || (HAS_HIBERNATE && hasFailedInHibernate(resource)));
+            return all().anyMatch(JdbcTransactions::hasFailed);
         } catch (RuntimeException unknown) {
             Adapter.LOG.debug("can't tell whether the transaction has failed, so it stores nothing", unknown);
             return true;
         }
     }
 
-    private static boolean hasFailedInJdbc(Object resource) {
+    /** The driver's own connections, which only a failure closes; empty if they are unknown. */
+    static List<Connection> physical() {
+        try {
+            return all().map(JdbcTransactions::physical).toList();
+        } catch (RuntimeException unknown) {
+            return List.of();
+        }
+    }
+
+    static boolean isLost(Connection physical) {
+        try {
+            return physical.isClosed();
+        } catch (SQLException unknown) {
+            return true;
+        }
+    }
+
+    private static Stream<Connection> all() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .flatMap(resource -> Stream.concat(
+                        Stream.ofNullable(HAS_JDBC ? inJdbc(resource) : null),
+                        Stream.ofNullable(HAS_HIBERNATE ? inHibernate(resource) : null)));
+    }
+
+    private static @Nullable Connection inJdbc(Object resource) {
         ConnectionHandle handle = resource instanceof ConnectionHolder holder ? holder.getConnectionHandle() : null;
-        return handle != null
-                && !isOfHibernate(handle.getClass().getName())
-                && JdbcTransactions.hasFailed(((ConnectionHolder) resource).getConnection());
+        return handle == null || isOfHibernate(handle.getClass().getName())
+                ? null
+                : ((ConnectionHolder) resource).getConnection();
     }
 
     /** Such a handle would make its session fetch a connection, so the session is asked instead. */
@@ -45,12 +72,12 @@ final class BoundConnections {
         return handle.startsWith("org.springframework.orm.") && handle.contains(".Hibernate");
     }
 
-    private static boolean hasFailedInHibernate(Object resource) {
+    private static @Nullable Connection inHibernate(Object resource) {
         if (resource instanceof EntityManagerHolder holder
                 && holder.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor session) {
             LogicalConnectionImplementor logical = session.getJdbcCoordinator().getLogicalConnection();
-            return logical.isPhysicallyConnected() && JdbcTransactions.hasFailed(logical.getPhysicalConnection());
+            return logical.isPhysicallyConnected() ? logical.getPhysicalConnection() : null;
         }
-        return false;
+        return null;
     }
 }

@@ -18,7 +18,7 @@ final class CacheAside {
     private record Place(
             Thread thread, SourceAge request, @Nullable CacheScope scope, Object key) {
         static Place of(Object key, @Nullable CacheScope scope) {
-            return new Place(Thread.currentThread(), RequestStart.ofThread(), scope, key);
+            return new Place(Thread.currentThread(), SpringReason.ageOfRequest(), scope, key);
         }
     }
 

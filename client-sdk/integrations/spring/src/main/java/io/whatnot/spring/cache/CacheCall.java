@@ -4,6 +4,7 @@ import io.whatnot.cache.CoherentCache.Lookup;
 import io.whatnot.cache.internal.CacheScope;
 import io.whatnot.cache.internal.CacheTransaction;
 import io.whatnot.cache.internal.Evictions;
+import io.whatnot.cache.internal.UnknownOutcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,7 @@ final class CacheCall {
     private boolean isOver;
     private volatile boolean hasRun;
     private volatile boolean hasCommitted;
+    private volatile boolean mayCommitLater;
     private volatile boolean isReplayed;
     private volatile @Nullable Lookup<?> hit;
     private volatile boolean isInReactiveTransaction;
@@ -237,11 +239,19 @@ final class CacheCall {
                 FailureReport.ofEviction(handler, early.key).about(early.cache)));
         List<CompletableFuture<Runnable>> steps = takeRunning();
         if (transaction == null) {
+            if (mayCommitLater) {
+                evictions.hide();
+            }
             steps.add(evictions.send(hasCommitted ? "the method has committed its change" : "the method has run"));
         } else {
             evictions.moveTo(transaction);
         }
         return Evictions.all(steps);
+    }
+
+    /** The method has ended with an {@link UnknownOutcome}. Call it before {@link #end}. */
+    void mayCommitLater() {
+        mayCommitLater = true;
     }
 
     /** Leaves all later evictions to their callers. */

@@ -1,5 +1,6 @@
 package io.whatnot.spring.cache;
 
+import io.whatnot.cache.internal.UnknownOutcome;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class CacheCalls implements MethodInterceptor {
             return ReactiveCalls.around(annotated, result);
         }
         if (isFuture && result instanceof CompletableFuture<?> future) {
-            return future.handle((value, failure) -> failure == null ? end(call) : endAfterFailure(annotated))
+            return future.handle((value, failure) -> failure == null ? end(call) : endAfterFailure(annotated, failure))
                     .thenCompose(ended -> ended.thenAccept(Runnable::run))
                     .thenCompose(ended -> future);
         }
@@ -77,7 +78,7 @@ public final class CacheCalls implements MethodInterceptor {
             });
         } catch (Throwable failure) {
             try {
-                Adapter.await(endAfterException(annotated));
+                Adapter.await(endAfterException(annotated, failure));
             } catch (RuntimeException later) {
                 failure.addSuppressed(later);
             }
@@ -90,17 +91,17 @@ public final class CacheCalls implements MethodInterceptor {
     }
 
     /** The method may have committed a change, or the transaction around it may yet commit one. */
-    private static CompletableFuture<Runnable> endAfterException(AnnotatedCall annotated) {
+    private static CompletableFuture<Runnable> endAfterException(AnnotatedCall annotated, Throwable failure) {
         CacheCall call = annotated.call();
         if (call.hasRun()) {
-            annotated.evictAfterFailure();
+            annotated.evictAfterFailure(UnknownOutcome.isIn(failure));
         }
         return end(call);
     }
 
     /** Nobody can tell what a future has committed on other threads. Its caller gets only its own failure. */
-    private static CompletableFuture<Runnable> endAfterFailure(AnnotatedCall annotated) {
-        annotated.evictAfterFailure();
+    private static CompletableFuture<Runnable> endAfterFailure(AnnotatedCall annotated, Throwable failure) {
+        annotated.evictAfterFailure(UnknownOutcome.isIn(failure));
         return end(annotated.call()).thenApply(untold -> () -> {});
     }
 

@@ -1,10 +1,12 @@
 package io.whatnot.spring.cache;
 
 import io.whatnot.cache.internal.Evictions;
+import io.whatnot.cache.internal.UnknownOutcome;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.reactivestreams.Publisher;
 import org.springframework.core.KotlinDetector;
@@ -67,12 +69,16 @@ final class ReactiveCalls {
         CacheCall call = annotated.call();
         Evictions transaction = isInTransaction(call, context) ? ReactiveTransactions.evictions(context) : null;
         Mono<Object> end = step(() -> call.end(transaction)).then(Mono.empty());
+        AtomicBoolean hasResult = new AtomicBoolean(); // until then, its statement may outlast a cancellation
         annotated.evictWithTransaction(); // the subscriber may have a blocking one
         return step(call::begin)
-                .thenMany(Flux.from(source).doOnError(failure -> annotated.evictAfterFailure()))
+                .thenMany(Flux.from(source)
+                        .doOnNext(result -> hasResult.set(true))
+                        .doOnComplete(() -> hasResult.set(true))
+                        .doOnError(failure -> annotated.evictAfterFailure(UnknownOutcome.isIn(failure))))
                 .onErrorResume(failure -> end.onErrorComplete().then(Mono.error(failure)))
                 .doOnCancel(() -> {
-                    annotated.evictAfterFailure();
+                    annotated.evictAfterFailure(!hasResult.get());
                     call.end(transaction);
                 })
                 .concatWith(end);

@@ -74,6 +74,9 @@ final class ReactiveTransactions {
 
         @Override
         public Mono<Void> afterCompletion(int status) {
+            if (status == STATUS_UNKNOWN) {
+                evictions.hide();
+            }
             return send("the transaction has ended");
         }
 

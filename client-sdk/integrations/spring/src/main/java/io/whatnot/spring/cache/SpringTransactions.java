@@ -5,6 +5,7 @@ import io.whatnot.cache.internal.CacheTransaction;
 import io.whatnot.cache.internal.Obstacle;
 import io.whatnot.cache.internal.SourceAge;
 import io.whatnot.cache.internal.WithoutTransaction;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public final class SpringTransactions {
                 return new WithoutTransaction(Thread.currentThread(), SpringReason.NO_TRANSACTION.asAge(), suspended);
             }
             return hasPersistenceContext()
-                    ? new WithoutTransaction(Thread.currentThread(), RequestStart.ofThread(), null)
+                    ? new WithoutTransaction(Thread.currentThread(), SpringReason.ageOfRequest(), null)
                     : null;
         }
         if (!TransactionSynchronizationManager.isSynchronizationActive()) {
@@ -70,7 +71,7 @@ public final class SpringTransactions {
         if (isWithinAnother) {
             return SpringReason.NESTED_TRANSACTION.asAge();
         }
-        return hasPersistenceContext() ? RequestStart.ofThread() : SourceAge.now();
+        return hasPersistenceContext() ? SpringReason.ageOfRequest() : SourceAge.now();
     }
 
     private static CacheTransaction join(SourceAge age) {
@@ -130,6 +131,7 @@ public final class SpringTransactions {
         private @Nullable RuntimeException unreported;
 
         private boolean commitsChanges;
+        private List<Connection> connections = List.of();
 
         Ending(CacheTransaction transaction) {
             this.transaction = transaction;
@@ -173,6 +175,10 @@ public final class SpringTransactions {
         @Override
         public void beforeCompletion() {
             transaction.beginCompletion();
+            if (commitsChanges
+                    && (transaction.hasEvictions() || !CacheCall.running().isEmpty())) {
+                connections = BoundConnections.physical();
+            }
             if (transaction.hasLoads() && BoundConnections.haveFailed()) {
                 transaction.dropLoads();
             }
@@ -202,8 +208,19 @@ public final class SpringTransactions {
         /** Spring logs the exceptions of this method. */
         @Override
         public void afterCompletion(int status) {
-            if (status != STATUS_ROLLED_BACK && commitsChanges) {
+            // JPA reports a rollback after any failed commit, and JDBC an unknown outcome even after a violated
+            // constraint.
+            boolean isUnknown = commitsChanges
+                    && status != STATUS_COMMITTED
+                    && (connections.isEmpty()
+                            ? status == STATUS_UNKNOWN
+                            : connections.stream().anyMatch(BoundConnections::isLost));
+            if ((status != STATUS_ROLLED_BACK || isUnknown) && commitsChanges) {
                 CacheCall.running().forEach(CacheCall::committed);
+            }
+            if (isUnknown) {
+                transaction.mayCommitLater();
+                CacheCall.running().forEach(CacheCall::mayCommitLater);
             }
             transaction.end(false);
             if (unreported != null) {

@@ -1,5 +1,6 @@
 package io.whatnot.spring.tables;
 
+import io.whatnot.cache.internal.UnknownOutcome;
 import io.whatnot.spring.cache.Adapter;
 import io.whatnot.spring.cache.NamedCache;
 import java.sql.Connection;
@@ -141,6 +142,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
     @Override
     public void afterQuery(ExecutionInfo execution, List<QueryInfo> queries) {
         if (sendsAfterStatement) {
+            hideIf(UnknownOutcome.isIn(execution.getThrowable()));
             send("the statement has run", beganNanos != null, execution.isSuccess());
         }
     }
@@ -186,6 +188,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
         boolean hasFailed = call.getThrown() != null;
         switch (call.getMethod().getName()) {
             case "commit" -> {
+                hideIf(UnknownOutcome.isIn(call.getThrown()));
                 if (isHandedOver && !hasFailed) {
                     writes.forget();
                 }
@@ -193,6 +196,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
             }
             case "setAutoCommit" -> {
                 if (commitsBySwitch) {
+                    hideIf(UnknownOutcome.isIn(call.getThrown()));
                     send("the transaction has committed", hasFailed || mayIgnoreAutoCommit, !hasFailed);
                 }
             }
@@ -205,8 +209,18 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
                 send("the connection is closed", false, false);
                 checkClosed();
             }
-            case "abort" -> send("the connection is closed", false, false);
+            case "abort" -> {
+                hideIf(true); // another thread may be waiting for its commit
+                send("the connection is closed", false, false);
+            }
             default -> {}
+        }
+    }
+
+    private void hideIf(boolean mayCommitLater) {
+        if (mayCommitLater) {
+            addEarlyWrites();
+            writes.hide();
         }
     }
 

@@ -73,6 +73,10 @@ final class PendingWrites {
         }
     }
 
+    void hide() {
+        evictions.hide();
+    }
+
     void forget() {
         replace(Set.of()).drop();
     }

@@ -7,6 +7,7 @@ import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.Replica;
 import io.whatnot.node.raft.base.RaftMember;
 import io.whatnot.node.raft.jraft.HandOver;
+import io.whatnot.node.raft.log.Voters;
 import io.whatnot.node.raft.transport.PeerIds;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -42,6 +43,7 @@ final class ElasticLog implements NodeLog {
     private volatile List<MemberId> shown = List.of();
 
     private @Nullable MemberId pointedLeader;
+    private List<String> earlyMembers = List.of();
 
     ElasticLog(MemberId id, Seat.Owner owner, Path folder, Executor mayBlock, LogLoop loop) {
         this.id = id;
@@ -89,7 +91,20 @@ final class ElasticLog implements NodeLog {
         if (members.contains(id)) {
             show(members);
         }
+        showEarlyMembers();
         owner.changed();
+    }
+
+    /** A joint configuration is so short that no client should move because of it. */
+    private synchronized void showEarlyMembers() {
+        Set<MemberId> voters = membership().voters();
+        List<String> now = isSealed || !voters.contains(id) || voters.size() > Voters.PAIR_IS_MAJORITY_MAX
+                ? List.of()
+                : voters.stream().map(MemberId::endpoint).sorted().toList();
+        if (!now.equals(earlyMembers)) {
+            earlyMembers = now;
+            engine().earlyMembers(now);
+        }
     }
 
     private void show(Collection<MemberId> members) {
@@ -109,6 +124,7 @@ final class ElasticLog implements NodeLog {
 
     void sealed() {
         isSealed = true;
+        showEarlyMembers();
         engine().following(null);
     }
 

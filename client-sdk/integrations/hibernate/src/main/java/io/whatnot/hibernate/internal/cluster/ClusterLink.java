@@ -5,11 +5,10 @@ import io.whatnot.cache.internal.WaitLimit;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
-import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.Mark;
-import io.whatnot.client.internal.coherence.MarkedCommit;
 import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.client.internal.coherence.write.Mark;
+import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -104,7 +103,7 @@ public final class ClusterLink implements WaitLimit.Subject {
 
     /** The same without waiting. */
     public CompletableFuture<Void> invalidateLater(Changes changes) {
-        return new WriteSet().add(coherence, changes.items()).invalidateUnattended(Owners.FRESH, Mark.WAIT);
+        return new WriteSet().add(coherence, changes.items()).invalidateUnattended(Mark.WAIT);
     }
 
     private static void await(CompletableFuture<Void> step, String consequence) {

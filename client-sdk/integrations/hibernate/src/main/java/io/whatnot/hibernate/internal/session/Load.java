@@ -1,7 +1,7 @@
 package io.whatnot.hibernate.internal.session;
 
 import io.whatnot.cache.internal.CacheCounts;
-import io.whatnot.client.internal.coherence.Entry;
+import io.whatnot.client.internal.coherence.read.Entry;
 
 /**
  * A value that a session has loaded.

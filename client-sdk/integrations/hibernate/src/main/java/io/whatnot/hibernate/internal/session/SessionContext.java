@@ -2,7 +2,7 @@ package io.whatnot.hibernate.internal.session;
 
 import io.whatnot.cache.internal.Obstacle;
 import io.whatnot.cache.internal.Reason;
-import io.whatnot.client.internal.coherence.Entry;
+import io.whatnot.client.internal.coherence.read.Entry;
 import io.whatnot.hibernate.internal.admission.Admission;
 import io.whatnot.hibernate.internal.admission.Origin;
 import io.whatnot.hibernate.internal.cluster.Changes;

@@ -1,20 +1,25 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.read;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.LeaseStamp;
 import io.whatnot.client.LossReason;
+import io.whatnot.client.Namespace;
 import io.whatnot.client.internal.base.Backoff;
 import io.whatnot.client.internal.base.ClientContext;
+import io.whatnot.client.internal.base.Futures;
 import io.whatnot.client.internal.base.Problems;
 import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.lease.KeptLease;
+import io.whatnot.client.internal.lease.LeaseKeeper;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.ErrorCode;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * wait for, and recent answers from the {@link ChangePoller}. Entries outlast the lease, if the leader can tell what was written
  * meanwhile. Guarded by the client lock.
  */
-final class Subscription {
+public final class Subscription implements ChangePoller.Subscriber {
     private static final LeaseStamp NO_RIGHT = () -> false;
     private static final Backoff PAUSES = new Backoff(20, 5_000);
     private static final Backoff PAUSES_IN_OUTAGE = new Backoff(20, 200);
@@ -30,7 +35,7 @@ final class Subscription {
     /** Each refusal is logged, and rights seldom change. */
     private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-    /** A few are normal beside a writer that locks the cache. */
+    /** A few are normal beside a lease on a prefix of the cache. */
     private static final int QUIET_FAILURES = 8;
 
     private enum State {
@@ -45,8 +50,11 @@ final class Subscription {
         CLOSED
     }
 
-    final CacheState cache;
-    private final CacheClient client;
+    private final Namespace namespace;
+    private final CachePaths cache;
+    private final KnownWrites writes = new KnownWrites();
+    private final LeaseKeeper leases;
+    private final ChangePoller poller;
     private final ClientContext context;
     private final RestartableTimer pause;
     private final Problems.Entry health;
@@ -58,28 +66,56 @@ final class Subscription {
     /** The shortest that a cache object has asked for. It never grows, so it is at most that of the lease's label. */
     private long timeoutMillis = Long.MAX_VALUE;
 
-    /** While it does not serve: the revision up to which the client has applied the cache's changes; 0 if there is none. */
     private long position;
-
     private int failures;
     private boolean hasWarned;
+    private boolean hasLeft;
 
-    Subscription(CacheState cache) {
+    public Subscription(Namespace namespace, CachePaths cache, LeaseKeeper leases, ChangePoller poller) {
+        this.namespace = namespace;
         this.cache = cache;
-        this.client = cache.client;
-        this.context = client.context;
+        this.leases = leases;
+        this.poller = poller;
+        this.context = leases.sessions().context();
         this.pause = context.timer(this::pauseIsOver);
         this.health = context.problems().of(cache.toString());
     }
 
+    /** For one more cache object, which must keep the result. */
+    public WriteTimes open(long entriesMax, long readerTimeoutMillis, LongSupplier clockNanos) {
+        WriteTimes shared = writes.times.get();
+        if (shared == null) {
+            shared = new WriteTimes(this::mayServe, clockNanos);
+            writes.times = new WeakReference<>(shared);
+        }
+        shared.growFor(entriesMax);
+        timeoutMillis = Math.min(timeoutMillis, readerTimeoutMillis);
+        return shared;
+    }
+
+    /** See {@code Coherence.beginLoad}. Needs no lock. */
+    public <V extends @Nullable Object> @Nullable Entry<V> beginLoad(
+            WriteTimes times, long key, long @Nullable [] groups) {
+        if (!mayServe()) {
+            return null;
+        }
+        long generation =
+                poller.generations.current(); // first, because a mark is known before the generation of its keys begins
+        if (writes.isMarked(key, groups)) {
+            return null;
+        }
+        times.loadBegins(key);
+        return new Entry<>(times, key, groups, generation);
+    }
+
     /** Needs no lock. The second look is for a thread that has stalled, while other caches have got later answers. */
-    boolean mayServe() {
+    public boolean mayServe() {
         LeaseStamp now = right;
         return now.isValid() && now.equals(right);
     }
 
-    /** See {@link Coherence#subscribe}. Needs no lock. */
-    CompletableFuture<Void> want() {
+    /** See {@code Coherence.subscribe}. Needs no lock. */
+    public CompletableFuture<Void> want() {
         if (state == State.IDLE) {
             context.lock().run(() -> {
                 if (state == State.IDLE) {
@@ -91,23 +127,21 @@ final class Subscription {
     }
 
     /** A successor for the same path would share the lease that is on its way. */
-    boolean isAcquiring() {
+    public boolean isAcquiring() {
         return state == State.ACTIVE && lease == null;
     }
 
-    void limitTimeout(long millis) {
-        timeoutMillis = Math.min(timeoutMillis, millis);
+    @Override
+    public KnownWrites writes() {
+        return writes;
     }
 
-    long timeoutMillis() {
-        return timeoutMillis;
-    }
-
-    long position() {
+    @Override
+    public long position() {
         return position;
     }
 
-    void forgetPosition() {
+    public void forgetPosition() {
         position = 0;
     }
 
@@ -115,13 +149,13 @@ final class Subscription {
 
     /** It never waits in the queue, because it would keep the writers of other stripes waiting behind it. */
     private void acquire() {
-        if (client.hasLeft()) {
+        if (hasLeft) {
             close();
             return;
         }
         state = State.ACTIVE;
-        LeaseRequest request = cache.namespace
-                .lease(cache.paths.resolve(CachePaths.STRIPES).toString())
+        LeaseRequest request = namespace
+                .lease(cache.resolve(CachePaths.STRIPES).toString())
                 .prefix()
                 .shared()
                 .cached()
@@ -146,14 +180,13 @@ final class Subscription {
         } else if (state == State.CLOSED) {
             release();
         } else {
-            client.poller.add(kept.sequence(), this);
+            poller.add(kept.sequence(), this, timeoutMillis);
         }
     }
 
-    /** The client has applied all that the cache has missed. */
-    void joined() {
+    @Override
+    public void joined() {
         KeptLease kept = Objects.requireNonNull(lease);
-        ChangePoller poller = client.poller;
         long timeoutNanos = (long) (TimeUnit.MILLISECONDS.toNanos(timeoutMillis)
                 * (1 - context.options().drift()));
         right = () -> {
@@ -174,8 +207,8 @@ final class Subscription {
 
     // ---- ending
 
-    /** Serves nothing until it has joined again, from this revision. */
-    void suspendAt(long revision) {
+    @Override
+    public void suspendAt(long revision) {
         right = NO_RIGHT;
         position = revision;
     }
@@ -196,14 +229,14 @@ final class Subscription {
         }
     }
 
-    /** @param why null if the client could not keep the lease */
-    void failed(@Nullable Throwable why) {
+    @Override
+    public void failed(@Nullable Throwable why) {
         release();
         tellStarted();
-        if (state == State.CLOSED || client.hasLeft()) {
+        if (state == State.CLOSED || hasLeft) {
             close();
         } else if (why == null || Futures.hasCode(why, ErrorCode.LOCK_TIMEOUT)) {
-            String lasting = client.leases.whyNoLeaseIsKept();
+            String lasting = leases.whyNoLeaseIsKept();
             if (lasting != null) {
                 health.report("stores nothing, because " + lasting);
                 warn(lasting);
@@ -245,7 +278,7 @@ final class Subscription {
     }
 
     private void pause(State next, long millis) {
-        if (client.hasLeft()) {
+        if (hasLeft) {
             close();
         } else {
             state = next;
@@ -267,19 +300,20 @@ final class Subscription {
         if (lease != null) {
             KeptLease ending = lease;
             lease = null;
-            client.poller.remove(ending.sequence());
+            poller.remove(ending.sequence());
             ending.release();
         }
     }
 
     /** The client is closing. A lease ends with its session. */
-    void stopRetrying() {
+    public void stopRetrying() {
+        hasLeft = true;
         if (lease == null) {
             close();
         }
     }
 
-    void close() {
+    public void close() {
         state = State.CLOSED;
         release();
         pause.stop();

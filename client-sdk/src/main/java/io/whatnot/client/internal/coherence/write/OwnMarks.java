@@ -1,21 +1,26 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.write;
 
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Errors;
+import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.connection.CallHandler;
-import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.recipe.Retries;
-import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
-import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,32 +38,60 @@ final class OwnMarks {
     /** Beyond it, a commit marks its groups. So large commits that run at the same time leave no shared mark for a minute. */
     private static final int ITEMS_WITH_KEYS_MAX = 2_500;
 
-    private final CacheState cache;
+    /** The end of a mark waits for the next one for as long as its put has taken, but no longer than this. */
+    private static final long LINGER_MILLIS_MAX = 100;
+
+    private final Writing client;
+    private final CachePaths cache;
     private final ClientContext context;
     private final Set<Element> existing = new LinkedHashSet<>();
+
+    /** Those whose commits are over. The next put replaces one, which then needs no command of its own. */
+    private final Deque<Element> ended = new ArrayDeque<>();
+
+    private final RestartableTimer nextDeletion;
 
     /** Null unless some marks are abandoned. */
     private @Nullable Retries cleanUp;
 
     private long warnedNanos;
 
-    OwnMarks(CacheState cache) {
+    OwnMarks(Writing client, CachePaths cache) {
+        this.client = client;
         this.cache = cache;
-        this.context = cache.client.context;
+        this.context = client.context;
+        this.nextDeletion = context.timer(this::deleteEnded);
         this.warnedNanos = context.nanoTime() - Mark.TTL.toNanos();
     }
 
     /** Marks the keys, or the groups that cover them. Returns null if there is room for neither. */
     @Nullable
-    Element put(CacheKeys keys, CacheKeys groups) {
+    Element put(CacheKeys keys, CacheKeys groups, Duration wait) {
         forgetExpired();
-        int items = existing.stream().mapToInt(element -> element.items).sum();
+        int items = existing.stream().mapToInt(element -> element.keys.size()).sum();
         CacheKeys marked = items + keys.size() <= ITEMS_WITH_KEYS_MAX ? keys : groups;
         if (existing.size() >= MARKS_MAX || items + marked.size() > ITEMS_MAX) {
             warnOfLimit(existing.size(), items);
             return null;
         }
-        return new Element(marked);
+        Element element = new Element(marked, ended.poll());
+        existing.add(element);
+        element.put(wait);
+        return element;
+    }
+
+    /** Whether there is room for a mark that may wait for a lock. */
+    boolean areFew() {
+        return existing.size() < MARKS_MAX / 4;
+    }
+
+    private CompletableFuture<Void> deleteEnded() {
+        List<CompletableFuture<Deletion>> deletions = new ArrayList<>();
+        for (Element element = ended.poll(); element != null; element = ended.poll()) {
+            element.delete(element::gone);
+            deletions.add(element.end);
+        }
+        return CompletableFuture.allOf(deletions.toArray(CompletableFuture<?>[]::new));
     }
 
     private void forgetExpired() {
@@ -108,15 +141,16 @@ final class OwnMarks {
     }
 
     boolean isIdle() {
-        return cleanUp == null;
+        return cleanUp == null && ended.isEmpty();
     }
 
-    /** The client is closing. */
-    void stop() {
+    /** The client is closing. Completes when the marks of its past commits are deleted, or that has failed. */
+    CompletableFuture<Void> leave() {
         if (cleanUp != null) {
             cleanUp.stop();
             cleanUp = null;
         }
+        return deleteEnded();
     }
 
     /** What a deletion has found. */
@@ -126,41 +160,50 @@ final class OwnMarks {
         FAILED
     }
 
-    /** The element of one commit. It handles the outcome of its put. */
-    final class Element implements CallHandler {
-        final Mark mark;
-        private final AbsolutePath path = Mark.newPath(cache);
-        private final int items;
+    /** The mark of one commit. */
+    final class Element extends Mark {
+        private final CompletableFuture<Deletion> end = new CompletableFuture<>();
+
+        /** The ended mark at the same path, until the outcome of this put is known. */
+        private @Nullable Element replaced;
+
         private boolean isPut;
         private long putNanos;
+        private long tookMillis;
         private boolean isCancelled;
 
         /** Why it may exist although no commit needs it; null unless it is abandoned. */
         private @Nullable WhatnotException failure;
 
-        private Element(CacheKeys keys) {
-            this.items = keys.size();
-            existing.add(this);
-            this.mark = new Mark(cache, path, keys, this);
+        private Element(CacheKeys keys, @Nullable Element replaced) {
+            super(
+                    client,
+                    OwnMarks.this.cache,
+                    replaced == null ? newPath(client, OwnMarks.this.cache) : replaced.path,
+                    keys);
+            this.replaced = replaced;
+            existing.remove(replaced);
         }
 
         @Override
-        public void answered(Answered answer) {
-            if (!(answer.result() instanceof Result.Written)) {
-                forget();
-                return;
-            }
+        public void written(Result result) {
+            super.written(result);
             isPut = true;
             putNanos = context.nanoTime();
+            tookMillis = TimeUnit.NANOSECONDS.toMillis(ageNanos());
             existing.add(this); // a deletion may have overtaken the put
+            if (replaced != null) {
+                replaced.gone(((Result.Written) result).version() > 1 ? Deletion.DELETED : Deletion.MISSING);
+                replaced = null;
+            }
             if (isCancelled) {
                 delete(outcome -> {});
             }
         }
 
         @Override
-        public void failed(WhatnotException why) {
-            if (why.outcome() == Outcome.NOT_APPLIED) {
+        public void notWritten(WhatnotException why) {
+            if (why.outcome() == Outcome.NOT_APPLIED && replaced == null && !isPut && wasSentOnce()) {
                 forget();
             } else {
                 isCancelled = true;
@@ -177,16 +220,32 @@ final class OwnMarks {
             isCancelled = true;
         }
 
+        /**
+         * Its commit is over. The future never fails.
+         *
+         * @param isAwaited whether somebody waits until the readers store its keys again
+         */
+        CompletableFuture<Deletion> end(boolean isAwaited) {
+            if (isAwaited || tookMillis == 0 || !wasSentOnce() || client.hasLeft) {
+                delete(this::gone);
+            } else {
+                ended.add(this);
+                nextDeletion.startIfStopped(Math.min(tookMillis, LINGER_MILLIS_MAX));
+            }
+            return end;
+        }
+
+        private void gone(Deletion outcome) {
+            context.lock().later(() -> end.complete(outcome));
+        }
+
         /** @param then can run a second time, if an answer follows a time-out */
-        void delete(Consumer<Deletion> then) {
+        private void delete(Consumer<Deletion> then) {
             boolean wasPut = isPut;
-            cache.client.requests.send(
-                    new ElementCommand.Delete(cache.paths.namespace(), path, false, ElementCommand.Condition.NONE, 0),
-                    Deadlines.at(context.requestDeadline()),
-                    CallHandler.of(answer -> then.accept(deleted(answer.result(), wasPut)), why -> {
-                        abandon(why);
-                        then.accept(Deletion.FAILED);
-                    }));
+            client.delete(cache, path, CallHandler.of(answer -> then.accept(deleted(answer.result(), wasPut)), why -> {
+                abandon(why);
+                then.accept(Deletion.FAILED);
+            }));
         }
 
         private Deletion deleted(Result result, boolean wasPut) {
@@ -194,7 +253,7 @@ final class OwnMarks {
                 forget();
                 return Deletion.DELETED;
             }
-            if (refused.code() != ErrorCode.NO_SUCH_ELEMENT && refused.code() != ErrorCode.NO_SUCH_NAMESPACE) {
+            if (!Writing.isMissing(refused)) {
                 abandon(Errors.of(refused));
                 return Deletion.FAILED;
             }
@@ -211,12 +270,9 @@ final class OwnMarks {
 
         private void abandon(WhatnotException why) {
             failure = why;
-            if (cleanUp == null && !cache.client.hasLeft()) {
-                cleanUp = new Retries(
-                        context,
-                        context.logger(OwnMarks.class),
-                        "the deletion of marks in " + cache,
-                        OwnMarks.this::deleteAbandoned);
+            if (cleanUp == null && !client.hasLeft) {
+                cleanUp = client.retries(
+                        OwnMarks.class, "the deletion of marks in " + cache, OwnMarks.this::deleteAbandoned);
                 goOnAfter(this);
             }
         }

@@ -1,4 +1,4 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.write;
 
 import io.whatnot.client.WhatnotException;
 import java.util.concurrent.CompletableFuture;
@@ -6,20 +6,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A change of the data that has begun. Until it ends, the client stays registered as a writer. */
 public final class Announcement {
-    private final CacheState cache;
+    private final Writing client;
+    private final Registration registration;
     private final CompletableFuture<Void> known;
     private final AtomicBoolean hasEnded = new AtomicBoolean();
 
     /** Requires the client lock. */
-    Announcement(CacheState cache) {
-        this.cache = cache;
-        WhatnotException refusal = cache.refusal();
-        cache.registration.changeBegins();
-        CompletableFuture<Void> registered = cache.registration.ensure();
+    Announcement(Writing client, Registration registration) {
+        this.client = client;
+        this.registration = registration;
+        WhatnotException refusal = client.refusal(registration.cache);
+        registration.changeBegins();
+        CompletableFuture<Void> registered = registration.ensure();
         if (refusal != null) {
             this.known = CompletableFuture.failedFuture(refusal);
         } else {
-            this.known = registered.isDone() ? registered : cache.client.requests.forUser(registered);
+            this.known = registered.isDone() ? registered : client.requests.forUser(registered);
         }
     }
 
@@ -31,7 +33,7 @@ public final class Announcement {
     /** Call it when the invalidation has begun, or nothing was changed. Does nothing a second time. */
     public void end() {
         if (!hasEnded.getAndSet(true)) {
-            cache.client.context.lock().run(cache.registration::changeEnds);
+            client.context.lock().run(registration::changeEnds);
         }
     }
 }

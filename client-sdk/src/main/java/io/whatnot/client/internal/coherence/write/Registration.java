@@ -1,4 +1,4 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.write;
 
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
@@ -11,7 +11,6 @@ import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
-import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * client has one during its changes, and deletes it soon after the last, unless it makes changes that it does not announce.
  * Guarded by the client lock.
  */
-final class Registration {
+public final class Registration {
     /** A busy writer keeps its element, and so saves two commands for each change. */
     private static final long IDLE_MILLIS = 1_250;
 
@@ -66,8 +65,8 @@ final class Registration {
         }
     }
 
-    private final CacheState cache;
-    private final CacheClient client;
+    final CachePaths cache;
+    private final Writing client;
     private final ClientContext context;
     private final RestartableTimer nextCheck;
     private @Nullable Element current;
@@ -82,21 +81,32 @@ final class Registration {
     /** The changes of the data that have begun, and whose keys are not invalidated yet. */
     private int changes;
 
-    /** Whether a change may be running at any time. Reading it needs no lock. */
-    volatile boolean stays;
+    /** Whether a change may be running at any time. */
+    private volatile boolean stays;
 
     private long idleSinceNanos;
     private boolean isDenied;
 
-    Registration(CacheState cache) {
+    Registration(Writing client, CachePaths cache) {
         this.cache = cache;
-        this.client = cache.client;
+        this.client = client;
         this.context = client.context;
         this.nextCheck = context.timer(this::check);
     }
 
-    static AbsolutePath pathOf(CachePaths cache, long id) {
+    public static AbsolutePath pathOf(CachePaths cache, long id) {
         return cache.resolve(CachePaths.WRITERS + "/" + Long.toHexString(id));
+    }
+
+    /** Keeps the client registered, or lets it withdraw. */
+    public void stay(boolean wanted) {
+        stays = wanted && !client.hasLeft;
+        checkLater();
+    }
+
+    /** Needs no lock. */
+    public boolean stays() {
+        return stays;
     }
 
     void changeBegins() {
@@ -110,7 +120,7 @@ final class Registration {
     }
 
     /** Whether the element exists, and the client can prove that its session does. */
-    boolean isConfirmed() {
+    public boolean isConfirmed() {
         retireIfSessionEnded();
         return current != null && current.session != 0 && client.sessions.isProven(current.session, current.epoch);
     }
@@ -135,10 +145,10 @@ final class Registration {
     ElementCommand.Put put(CacheKeys keys) {
         retireIfSessionEnded();
         if (current == null) {
-            current = new Element(pathOf(cache.paths, context.random().nextLong()), client.sessions.endedCount());
+            current = new Element(pathOf(cache, context.random().nextLong()), client.sessions.endedCount());
         }
         return new ElementCommand.Put(
-                cache.paths.namespace(),
+                cache.namespace(),
                 current.path,
                 Value.of(keys.encode(), ""),
                 0,
@@ -167,9 +177,9 @@ final class Registration {
         checkLater();
     }
 
-    /** Registers the client, unless it is. Call it during a change. The future is shared, so don't complete it. */
-    CompletableFuture<Void> ensure() {
-        if (client.hasLeft()) {
+    /** Registers the client, unless it is. Call it while that is needed. The future is shared, so don't complete it. */
+    public CompletableFuture<Void> ensure() {
+        if (client.hasLeft) {
             return CompletableFuture.failedFuture(Errors.closed());
         }
         return isReadyForChange() ? CompletableFuture.completedFuture(null) : register();
@@ -217,7 +227,7 @@ final class Registration {
                                 context.lock().later(() -> done.complete(null));
                             } else if ((deadlines.nanos() - context.nanoTime() > 0
                                             || context.start().graceMillis() > 0)
-                                    && !client.hasLeft()) {
+                                    && !client.hasLeft) {
                                 register(done, deadlines); // its session has ended, or is about to
                             } else {
                                 notRegistered(
@@ -235,7 +245,7 @@ final class Registration {
         if (done == registering) {
             registering = null;
             pauseAfter(why);
-            WhatnotException told = client.hasLeft() ? why : explained(why);
+            WhatnotException told = client.hasLeft ? why : explained(why);
             context.lock().later(() -> done.completeExceptionally(told));
         }
     }
@@ -271,13 +281,13 @@ final class Registration {
     }
 
     private void checkLater() {
-        if (!isGone() && !client.hasLeft()) {
+        if (!isGone() && !client.hasLeft) {
             nextCheck.startIfStopped(stays && changes == 0 ? QUIET_CHECK_MILLIS : CHECK_MILLIS);
         }
     }
 
     private void pauseAfter(WhatnotException why) {
-        if (why.code() == ErrorCode.PERMISSION_DENIED && !client.hasLeft()) {
+        if (why.code() == ErrorCode.PERMISSION_DENIED && !client.hasLeft) {
             isDenied = true;
             nextCheck.start(DENIED_MILLIS);
         }
@@ -303,18 +313,12 @@ final class Registration {
         } else if (!isDeleting && (!isNeeded() || isConfirmed())) {
             isDeleting = true;
             AbsolutePath path = obsolete.iterator().next();
-            Command delete =
-                    new ElementCommand.Delete(cache.paths.namespace(), path, false, ElementCommand.Condition.NONE, 0);
-            Deadlines deadlines = Deadlines.at(context.requestDeadline());
-            client.requests.send(
-                    delete, deadlines, CallHandler.of(answer -> deleted(path, answer.result()), this::notDeleted));
+            client.delete(cache, path, CallHandler.of(answer -> deleted(path, answer.result()), this::notDeleted));
         }
     }
 
     private void deleted(AbsolutePath path, Result result) {
-        if (result instanceof Refused refused
-                && refused.code() != ErrorCode.NO_SUCH_ELEMENT
-                && refused.code() != ErrorCode.NO_SUCH_NAMESPACE) {
+        if (result instanceof Refused refused && !Writing.isMissing(refused)) {
             notDeleted(Errors.of(refused));
             tellCleanedUp();
         } else {
@@ -348,7 +352,7 @@ final class Registration {
     }
 
     /** The client has given up its session. Completes when closing that would not make the readers drop the cache. */
-    CompletableFuture<Void> handOver() {
+    public CompletableFuture<Void> handOver() {
         retireIfSessionEnded();
         if (isNeeded()) {
             ensure();

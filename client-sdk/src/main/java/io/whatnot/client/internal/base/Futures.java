@@ -1,4 +1,4 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.base;
 
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ErrorCode;
@@ -9,11 +9,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Small steps for chains of futures. */
-final class Futures {
+public final class Futures {
     private Futures() {}
 
     /** An exception of the step fails the future. */
-    static <T extends @Nullable Object> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> step) {
+    public static <T extends @Nullable Object> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> step) {
         try {
             return step.get();
         } catch (RuntimeException e) {
@@ -21,12 +21,12 @@ final class Futures {
         }
     }
 
-    static boolean hasCode(Throwable failure, ErrorCode... codes) {
+    public static boolean hasCode(Throwable failure, ErrorCode... codes) {
         return causeOf(failure) instanceof WhatnotException refusal
                 && List.of(codes).contains(refusal.code());
     }
 
-    static Throwable causeOf(Throwable failure) {
+    public static Throwable causeOf(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? cause : failure;
     }

@@ -1,6 +1,6 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.write;
 
-import io.whatnot.client.internal.base.Owners;
+import io.whatnot.client.internal.base.Futures;
 import io.whatnot.client.internal.recipe.Retries;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.ErrorCode;
@@ -21,12 +21,12 @@ final class PendingInvalidations {
 
     private static final Duration WAIT = Duration.ofMinutes(1);
 
-    private final CacheClient client;
+    private final Writing client;
 
     /** Each cache here counts as one running change. */
-    private final Map<CacheState, Batch> batches = new LinkedHashMap<>();
+    private final Map<Registration, Batch> batches = new LinkedHashMap<>();
 
-    PendingInvalidations(CacheClient client) {
+    PendingInvalidations(Writing client) {
         this.client = client;
     }
 
@@ -52,24 +52,21 @@ final class PendingInvalidations {
 
     private final class Batch {
         /** Those of the running attempt, and those that have come since. */
-        private final Map<CacheState, CacheKeys> all = new LinkedHashMap<>();
+        private final Map<Registration, CacheKeys> all = new LinkedHashMap<>();
 
-        private final Map<CacheState, CacheKeys> unsent = new LinkedHashMap<>();
+        private final Map<Registration, CacheKeys> unsent = new LinkedHashMap<>();
         private final Retries retries;
 
         Batch(Invalidation first, Throwable why) {
-            this.retries = new Retries(
-                    client.context,
-                    client.context.logger(PendingInvalidations.class),
-                    "the invalidation of changed keys in " + first,
-                    this::send);
+            this.retries = client.retries(
+                    PendingInvalidations.class, "the invalidation of changed keys in " + first, this::send);
             failed(why);
         }
 
-        void add(Map<CacheState, CacheKeys> more) {
+        void add(Map<Registration, CacheKeys> more) {
             more.forEach((cache, keys) -> {
                 if (batches.put(cache, this) == null) {
-                    cache.registration.changeBegins();
+                    cache.changeBegins();
                 }
                 all.merge(cache, keys, Batch::bounded);
                 unsent.merge(cache, keys, Batch::bounded);
@@ -84,7 +81,7 @@ final class PendingInvalidations {
         private void send() {
             Invalidation due = new Invalidation(new LinkedHashMap<>(all));
             unsent.clear();
-            due.attempt(Owners.FRESH, WAIT)
+            due.send(client, WAIT)
                     .whenComplete((nothing, failure) -> client.context.lock().run(() -> answered(failure)));
         }
 
@@ -93,7 +90,7 @@ final class PendingInvalidations {
                 return; // another batch has taken its keys
             }
             if (failure == null) {
-                Map<CacheState, CacheKeys> rest = new LinkedHashMap<>(unsent);
+                Map<Registration, CacheKeys> rest = new LinkedHashMap<>(unsent);
                 retries.succeeded();
                 end();
                 if (!rest.isEmpty()) {
@@ -108,17 +105,17 @@ final class PendingInvalidations {
         }
 
         private void failed(Throwable why) {
-            if (!client.hasLeft()) {
+            if (!client.hasLeft) {
                 retries.failed(why.getMessage() + ". Other processes may serve old values meanwhile");
             }
         }
 
         /** Gives up its keys. */
-        Map<CacheState, CacheKeys> end() {
-            Map<CacheState, CacheKeys> keys = new LinkedHashMap<>(all);
-            for (CacheState cache : keys.keySet()) {
+        Map<Registration, CacheKeys> end() {
+            Map<Registration, CacheKeys> keys = new LinkedHashMap<>(all);
+            for (Registration cache : keys.keySet()) {
                 batches.remove(cache);
-                cache.registration.changeEnds();
+                cache.changeEnds();
             }
             all.clear();
             unsent.clear();

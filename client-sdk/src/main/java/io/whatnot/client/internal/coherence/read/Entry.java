@@ -1,4 +1,4 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.read;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ public final class Entry<V extends @Nullable Object> {
      * again when the client has caught up.
      */
     public boolean isCurrent() {
-        return times.subscription.mayServe() && !isOutdated(); // in this order: the right to serve comes after the keys
+        return times.mayServe.getAsBoolean() && !isOutdated(); // in this order: the right to serve comes after the keys
     }
 
     /** Whether it is certain that the entry will never be current again. */

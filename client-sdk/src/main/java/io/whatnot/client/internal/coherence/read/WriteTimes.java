@@ -1,10 +1,11 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.read;
 
 import io.whatnot.core.model.CacheKeys;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * compares itself with these times. Its size is fixed, so a time can be later than the true one. It changes under the client lock,
  * and any thread may read it.
  */
-final class WriteTimes {
+public final class WriteTimes {
     private static final int SLOTS_MIN = 16;
     private static final int SLOTS_MAX = 4_096;
 
@@ -74,7 +75,7 @@ final class WriteTimes {
         }
     }
 
-    final Subscription subscription;
+    final BooleanSupplier mayServe;
     private final LongSupplier clockNanos;
     /** Groups have the second half, so that no write of a key drops a whole group. */
     private final AtomicReferenceArray<@Nullable Stripe> stripes = new AtomicReferenceArray<>(2 * CacheKeys.STRIPES);
@@ -90,8 +91,8 @@ final class WriteTimes {
     private volatile Moment latest = cleared;
     private volatile long latestGeneration;
 
-    WriteTimes(Subscription subscription, LongSupplier clockNanos) {
-        this.subscription = subscription;
+    WriteTimes(BooleanSupplier mayServe, LongSupplier clockNanos) {
+        this.mayServe = mayServe;
         this.clockNanos = clockNanos;
         published();
     }
@@ -151,7 +152,7 @@ final class WriteTimes {
         hasEntries[CacheKeys.stripeOf(key)] = true;
     }
 
-    long droppedStripes() {
+    public long droppedStripes() {
         return droppedStripes.get();
     }
 

@@ -1,32 +1,45 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.write;
 
 import io.whatnot.client.internal.base.ClientContext;
+import io.whatnot.client.internal.base.Futures;
 import io.whatnot.client.internal.recipe.Retries;
+import io.whatnot.core.model.CacheKeys;
+import io.whatnot.core.model.CachePaths;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps groups under {@link SharedMarks} while a writer may still commit. The put of a mark also invalidates its groups, so a renewal
- * makes up for a mark that has lapsed. Guarded by the client lock.
+ * The marks that the changes of a client share in one cache, if their end is unknown. Nobody deletes them, and a change that finds them in
+ * force sends no request. They are renewed while a writer may still commit. A put also invalidates, so it makes up for a mark that has
+ * lapsed. A group stands for any item here. Guarded by the client lock.
  */
-final class MarkRenewal {
+final class SharedMarks {
     private static final long CHECK_MILLIS = 1_000;
 
     /** A mark with less time is replaced, so that half a ttl is left whenever a writer ends or its process dies. */
-    private static final Duration LEFT_MIN = Mark.WAIT.plusSeconds(10);
+    static final Duration LEFT_MIN = Mark.WAIT.plusSeconds(10);
 
     /** Only an application that leaks its sessions has so many. */
     private static final int WRITERS_MAX = 10_000;
 
-    private final CacheState cache;
+    /** Changes with an unknown outcome can come with ever new keys. */
+    private static final int KEYS_MAX = 1_000;
+
+    private final Writing client;
+    private final CachePaths cache;
     private final ClientContext context;
+    private final Map<Long, Mark> byGroup = new LinkedHashMap<>();
     private final Map<BooleanSupplier, Set<Long>> groupsByWriter = new LinkedHashMap<>();
 
     /** Those of writers that have ended, until a mark is known to hide them for half a ttl. */
@@ -38,19 +51,55 @@ final class MarkRenewal {
     /** Null while there is nothing to renew. */
     private @Nullable Retries retries;
 
-    MarkRenewal(CacheState cache) {
+    SharedMarks(Writing client, CachePaths cache) {
+        this.client = client;
         this.cache = cache;
-        this.context = cache.client.context;
+        this.context = client.context;
     }
 
-    void add(Collection<Long> groups, BooleanSupplier goesOn) {
-        if (cache.client.hasLeft()) {
+    /** Completes when marks hide all these groups, and last for this time. */
+    CompletableFuture<Void> cover(Collection<Long> groups, Duration time) {
+        Set<Mark> marks = new LinkedHashSet<>();
+        List<Long> missing = new ArrayList<>();
+        for (long group : groups) {
+            Mark mark = byGroup.get(group);
+            if (mark != null && isUsable(mark, time)) {
+                marks.add(mark);
+            } else {
+                missing.add(group);
+            }
+        }
+        if (!missing.isEmpty()) {
+            byGroup.values().removeIf(mark -> !isUsable(mark, Mark.WAIT));
+            Mark mark = new Mark(client, cache, CacheKeys.of(missing)).put(Mark.WAIT);
+            missing.forEach(group -> byGroup.put(group, mark));
+            marks.add(mark);
+        }
+        return Mark.allReady(marks);
+    }
+
+    private static boolean isUsable(Mark mark, Duration time) {
+        return !mark.ready.isDone() || mark.hidesFor(time);
+    }
+
+    /** The items by which it can hide these keys. Beyond a number, that is the whole cache. */
+    Collection<Long> itemsFor(CacheKeys keys) {
+        return byGroup.size() + ended.size() + keys.size() > KEYS_MAX ? CacheKeys.ALL.items() : keys.items();
+    }
+
+    /** Somebody may have deleted the marks. */
+    void forget() {
+        byGroup.clear();
+    }
+
+    /** Keeps the groups hidden until half a ttl after the writer has ended. */
+    void renewWhile(Collection<Long> groups, BooleanSupplier goesOn) {
+        if (client.hasLeft) {
             return;
         }
-        groupsOf(goesOn).addAll(groups);
+        (goesOn.getAsBoolean() ? groupsOf(goesOn) : ended).addAll(groups);
         if (retries == null) {
-            retries = new Retries(
-                    context, context.logger(MarkRenewal.class), "the renewal of marks in " + cache, this::renew);
+            retries = client.retries(SharedMarks.class, "the renewal of marks in " + cache, this::renew);
             retries.after(CHECK_MILLIS);
         }
     }
@@ -69,7 +118,7 @@ final class MarkRenewal {
     private void warnOfLimit() {
         if (permanent.isEmpty()) {
             context.lock()
-                    .later(() -> context.logger(MarkRenewal.class)
+                    .later(() -> context.logger(SharedMarks.class)
                             .warn(
                                     "{} has {} open writers in this process, which is the limit. No process caches the groups of further writers until this process ends. Close each session that has written",
                                     cache,
@@ -89,7 +138,7 @@ final class MarkRenewal {
 
     private void renew() {
         removeEndedWriters();
-        ended.removeIf(group -> cache.sharedMarks.hidesFor(group, Mark.WAIT));
+        ended.removeIf(group -> byGroup.containsKey(group) && byGroup.get(group).hidesFor(Mark.WAIT));
         Set<Long> due = new TreeSet<>(ended);
         due.addAll(permanent);
         groupsByWriter.values().forEach(due::addAll);
@@ -97,8 +146,7 @@ final class MarkRenewal {
             stop();
             return;
         }
-        Mark.allReady(cache.sharedMarks.cover(due, LEFT_MIN))
-                .whenComplete((nothing, failure) -> context.lock().run(() -> renewed(failure)));
+        cover(due, LEFT_MIN).whenComplete((nothing, failure) -> context.lock().run(() -> renewed(failure)));
     }
 
     private void renewed(@Nullable Throwable failure) {

@@ -1,9 +1,10 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.read;
 
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.connection.CallHandler;
+import io.whatnot.client.internal.connection.CallHandler.Answered;
 import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.session.CacheCall;
 import io.whatnot.client.internal.session.ClientSession;
@@ -27,25 +28,44 @@ import org.jspecify.annotations.Nullable;
  * Asks the leader for the changes of all subscribed caches, with one call at a time. Each call acknowledges the answer before it.
  * Only an answer that the client has applied extends its right to serve. Guarded by the client lock.
  */
-final class ChangePoller {
+public final class ChangePoller {
     private static final long WAIT_MILLIS_MAX = 1_000;
     private static final int JOINS_MAX = 1_000;
     private static final long RETRY_MILLIS = 200;
 
-    private final CacheClient client;
+    /** A subscription, as the poller needs it. */
+    interface Subscriber {
+        KnownWrites writes();
+
+        /** While it does not serve: the revision up to which the client has applied the cache's changes; 0 if there is none. */
+        long position();
+
+        /** The client has applied all that the cache has missed. */
+        void joined();
+
+        /** It must serve nothing until it has joined again, from this revision. */
+        void suspendAt(long revision);
+
+        /** @param why null if the client could not keep the lease */
+        void failed(@Nullable Throwable why);
+    }
+
+    final Generations generations;
     private final SessionKeeper sessions;
     private final RestartableTimer nextPoll;
 
     // By the sequences of their leases, which all belong to the current session.
-    private final Map<Long, Subscription> joining = new LinkedHashMap<>();
-    private final Map<Long, Subscription> serving = new LinkedHashMap<>();
+    private final Map<Long, Subscriber> joining = new LinkedHashMap<>();
+    private final Map<Long, Subscriber> serving = new LinkedHashMap<>();
 
     private @Nullable Poll running;
     private boolean isAskingForTime;
     private long waitMillis;
 
     // Of the last answer that the client has applied.
+    private @Nullable ClientSession answeredIn;
     private long revision;
+    private long notice;
     private TimeBound.Deadline time = TimeBound.Deadline.NONE;
 
     // By the lease clock, the cluster has not reached that time before the first, nor ended the session before the
@@ -53,11 +73,11 @@ final class ChangePoller {
     private volatile long answeredNanos;
     private volatile long sessionEndNanos;
 
-    ChangePoller(CacheClient client) {
-        this.client = client;
-        this.sessions = client.sessions;
-        this.nextPoll = client.context.timer(this::poll);
-        this.waitMillis = Math.min(WAIT_MILLIS_MAX, client.context.options().sessionTtlMillis() / 4);
+    public ChangePoller(SessionKeeper sessions, Generations generations) {
+        this.generations = generations;
+        this.sessions = sessions;
+        this.nextPoll = sessions.context().timer(this::poll);
+        this.waitMillis = Math.min(WAIT_MILLIS_MAX, sessions.context().options().sessionTtlMillis() / 4);
     }
 
     /** Whether all writers still wait for a reader with this time-out. Needs no lock. */
@@ -66,9 +86,9 @@ final class ChangePoller {
         return now - answeredNanos < timeoutNanos && now - sessionEndNanos < 0;
     }
 
-    void add(long lease, Subscription subscription) {
+    void add(long lease, Subscriber subscription, long timeoutMillis) {
         joining.put(lease, subscription);
-        waitMillis = Math.min(waitMillis, subscription.timeoutMillis() / 3);
+        waitMillis = Math.min(waitMillis, timeoutMillis / 3);
         if (running == null || running.joins.isEmpty()) { // the leader answers one with joins at once
             poll();
         }
@@ -76,14 +96,14 @@ final class ChangePoller {
 
     void remove(long lease) {
         joining.remove(lease);
-        Subscription subscription = serving.remove(lease);
+        Subscriber subscription = serving.remove(lease);
         if (subscription != null) {
             subscription.suspendAt(revision);
         }
         stopIfIdle();
     }
 
-    void stopIfIdle() {
+    private void stopIfIdle() {
         if (isEmpty()) {
             stop();
         }
@@ -123,7 +143,9 @@ final class ChangePoller {
         }
 
         private void writeTo(V1.CacheCall.Builder message) {
-            V1.PollCaches.Builder poll = V1.PollCaches.newBuilder().setAfter(serving.isEmpty() ? 0 : revision);
+            V1.PollCaches.Builder poll = V1.PollCaches.newBuilder()
+                    .setAfter(serving.isEmpty() ? 0 : revision)
+                    .setNotice(notice);
             joins = Set.of();
             if (!joining.isEmpty()) {
                 joins = new HashSet<>();
@@ -142,7 +164,8 @@ final class ChangePoller {
             running = null;
             Result result = answer.result();
             if (result instanceof Result.CacheChanges changes
-                    && session.isOpenIn(Revision.epochOf(changes.revision()))) {
+                    && session.isOpenIn(Revision.epochOf(changes.revision()))
+                    && (changes.revision() >= revision || !session.equals(answeredIn))) { // else from a deposed leader
                 try {
                     apply(changes, this);
                 } finally { // after a full heap, it gets the same changes again
@@ -166,24 +189,26 @@ final class ChangePoller {
     }
 
     private void apply(Result.CacheChanges changes, Poll poll) {
-        Map<CacheState, CacheKeys> written = new HashMap<>();
-        Map<CacheState, CacheKeys> updating = new HashMap<>();
+        Map<KnownWrites, CacheKeys> written = new HashMap<>();
+        Map<KnownWrites, CacheKeys> updating = new HashMap<>();
         for (Result.CacheChange change : changes.caches()) {
-            Subscription subscription = (poll.joins.contains(change.lease()) ? joining : serving).get(change.lease());
+            Subscriber subscription = (poll.joins.contains(change.lease()) ? joining : serving).get(change.lease());
             if (subscription != null && !change.denied().isEmpty()) {
                 subscription.failed(
                         new WhatnotException(ErrorCode.PERMISSION_DENIED, Outcome.NOT_APPLIED, change.denied()));
             } else if (subscription != null) {
-                written.put(subscription.cache, change.written());
-                updating.put(subscription.cache, change.updating());
+                written.put(subscription.writes(), change.written());
+                updating.put(subscription.writes(), change.updating());
             }
         }
-        client.drop(written, updating);
+        generations.drop(written, updating);
+        answeredIn = poll.session;
         revision = changes.revision();
+        notice = changes.notice();
         time = new TimeBound.Deadline(changes.timeMillis(), poll.session.epoch());
         extend(poll.session);
         for (Result.CacheChange change : changes.caches()) {
-            Subscription subscription = poll.joins.contains(change.lease()) ? joining.remove(change.lease()) : null;
+            Subscriber subscription = poll.joins.contains(change.lease()) ? joining.remove(change.lease()) : null;
             if (subscription != null) {
                 serving.put(change.lease(), subscription);
                 subscription.joined();
