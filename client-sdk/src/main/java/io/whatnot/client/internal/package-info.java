@@ -18,7 +18,8 @@
  *   <li><b>A client has no thread of its own for its state.</b> The thread that releases the lock runs the effects. A
  *       thread of its own would add a wake-up to every request and every answer.
  *   <li><b>A manager with a node in its own process is a client like any other.</b> It follows the leader, and survives a
- *       failure of the local node. Only an elastic instance skips the socket to its own node.
+ *       failure of the local node. Only an elastic instance skips the socket to its own node. It stays there while that node
+ *       commits entries on arrival and keeps up, because it then gets its answers a round trip sooner.
  *   <li><b>Opening a session creates a revision</b>, which becomes the session's id. So ids are unique over epochs,
  *       without a second counter.
  * </ul>

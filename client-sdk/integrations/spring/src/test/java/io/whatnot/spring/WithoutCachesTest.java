@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.OverridingClassLoader;
 import org.springframework.mock.web.MockHttpServletRequest;
-import org.springframework.mock.web.MockHttpServletResponse;
 
 /** The modules of the caches are optional. Boot's FilteredClassLoader can't show that, because the adapter's own classes bypass it. */
 final class WithoutCachesTest {
@@ -26,14 +24,13 @@ final class WithoutCachesTest {
             StringBuilder answer = new StringBuilder();
             new ApplicationContextRunner()
                     .withClassLoader(getClass().getClassLoader())
-                    .withConfiguration(
-                            AutoConfigurations.of(WhatnotAutoConfiguration.class, WhatnotCacheAutoConfiguration.class))
+                    .withUserConfiguration(WhatnotAutoConfiguration.class, WhatnotCacheAutoConfiguration.class)
                     .withPropertyValues("whatnot.endpoints=local", "whatnot.namespace=shop")
                     .withBean(Stock.class)
                     .run(context -> context.getBean(RequestStartFilter.class)
                             .doFilter(
                                     new MockHttpServletRequest(),
-                                    new MockHttpServletResponse(),
+                                    null,
                                     (request, response) -> answer.append(
                                             context.getBean(Stock.class).sell())));
             return answer.toString();

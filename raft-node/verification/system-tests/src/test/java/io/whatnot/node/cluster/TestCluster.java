@@ -331,6 +331,7 @@ final class TestCluster implements AutoCloseable {
             }
             List<String> roles =
                     running().stream().map(node -> node.status().getRole()).toList();
+            leader[0] = -1;
             for (int i = 0; i < nodes.length; i++) {
                 WhatnotNode node = nodes[i];
                 if (node != null
@@ -339,7 +340,8 @@ final class TestCluster implements AutoCloseable {
                     leader[0] = i;
                 }
             }
-            return roles.stream().filter("leader"::equals).count() == 1
+            return leader[0] >= 0
+                    && roles.stream().filter("leader"::equals).count() == 1
                     && roles.stream()
                             .allMatch(role -> List.of("leader", "follower", "learner", "joining")
                                     .contains(role));

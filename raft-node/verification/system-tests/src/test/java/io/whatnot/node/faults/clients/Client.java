@@ -97,7 +97,7 @@ public final class Client {
     }
 
     /** A session of its own, which lasts so long without its client. */
-    NamespaceManager connect(String what, Duration sessionTtl) {
+    public NamespaceManager connect(String what, Duration sessionTtl) {
         return connectAs(name + "-" + what, sessionTtl, REQUEST_TIMEOUT);
     }
 
@@ -157,12 +157,17 @@ public final class Client {
         return manager.namespace("faults");
     }
 
-    /** Something was answered by a refusal, or not at all. */
-    void failed(long id, WhatnotException failure) {
+    /** Records a violation unless faults explain the failure. */
+    void expect(WhatnotException failure) {
         boolean isExcused = failure.code() == ErrorCode.UNAUTHENTICATED && tokens.wereBadLately();
         if (!EXPECTED.contains(failure.code()) && !isExcused) {
             history.violation("what may be answered: " + failure.getMessage());
         }
+    }
+
+    /** Something was answered by a refusal, or not at all. */
+    void failed(long id, WhatnotException failure) {
+        expect(failure);
         String outcome = failure.outcome() == Outcome.NOT_APPLIED ? "not " : "unknown ";
         history.answer(id, outcome + failure.code());
     }

@@ -69,6 +69,7 @@ final class ClientProcess {
                 begin(new RightsUseLoad(client, Client.namespace(user)), 20);
             }
             begin(new WaitLoad(client, Client.namespace(other), client.name() + "-w1"), 100);
+            begin(new ReadElsewhereLoad(client, Client.namespace(other), Client.namespace(watcher)), 100);
             beginCaching(Client.namespace(cacher), Client.namespace(keeper), Client.namespace(writer));
             begin(new CoherenceLoad(client, Client.namespace(keeper), rows));
             VanishingWriterLoad vanishing = new VanishingWriterLoad(client, Client.namespace(keeper), rows);

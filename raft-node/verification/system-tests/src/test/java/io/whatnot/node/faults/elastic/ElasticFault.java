@@ -30,6 +30,7 @@ enum ElasticFault implements FaultKind {
     RING(Group.PARTITION, 1, (round, random) -> new Partitions(round, random).ring()),
     BRIDGE(Group.PARTITION, 1, (round, random) -> new Partitions(round, random).bridge()),
     DELAY(Group.PARTITION, 1, (round, random) -> new Partitions(round, random).delay()),
+    LATE_ACKNOWLEDGEMENTS(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).lateAcknowledgements()),
     PLATFORM_DOWN(PlayedPlatform.Trouble.DOWN),
     PLATFORM_SLOW(PlayedPlatform.Trouble.SLOW),
     PLATFORM_STALE(PlayedPlatform.Trouble.STALE),

@@ -11,6 +11,7 @@ import io.whatnot.core.platform.Platform;
 import io.whatnot.node.faults.clients.Client;
 import io.whatnot.node.faults.clients.History;
 import io.whatnot.node.faults.clients.LeaseLoad;
+import io.whatnot.node.faults.clients.ReadElsewhereLoad;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -53,7 +54,7 @@ final class InstanceProcess {
                 .withNodeSetting("raft.digestEntries", "1000")
                 .build();
         Client client = new Client(name, arguments[1], new History(Path.of(arguments[4])), 0);
-        Thread work = new Thread(() -> work(client, Client.namespace(manager)), "workload");
+        Thread work = new Thread(() -> work(client, manager), "workload");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(client, work, manager), "application-hook"));
         System.out.println(STARTED);
         work.start();
@@ -87,8 +88,10 @@ final class InstanceProcess {
         return Peers.jdbc(pool).table(TABLE).fenceAfter(FENCE);
     }
 
-    private static void work(Client client, Namespace namespace) {
+    private static void work(Client client, NamespaceManager manager) {
+        Namespace namespace = Client.namespace(manager);
         Random random = new Random();
+        NamespaceManager atLeader = null;
         try {
             while (!client.isStopped() && !canRead(namespace)) {
                 TimeUnit.MILLISECONDS.sleep(random.nextInt(PAUSE_MILLIS_MAX));
@@ -97,6 +100,10 @@ final class InstanceProcess {
             LeaseLoad load = new LeaseLoad(client, namespace, client.name());
             while (!client.isStopped()) {
                 load.step(random);
+                if (manager.copies().orElse(0) <= 3) { // only then can this instance know of a commit before the leader
+                    atLeader = atLeader != null ? atLeader : client.connect("reader", Duration.ofSeconds(4));
+                    new ReadElsewhereLoad(client, namespace, Client.namespace(atLeader)).step(random);
+                }
                 TimeUnit.MILLISECONDS.sleep(random.nextInt(PAUSE_MILLIS_MAX));
             }
         } catch (InterruptedException e) {

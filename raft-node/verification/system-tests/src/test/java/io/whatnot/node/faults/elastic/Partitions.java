@@ -73,6 +73,20 @@ final class Partitions {
         return "up to " + millis + " ms" + heal();
     }
 
+    /** The leader's entries arrive at once, but what it hears is late or lost. */
+    String lateAcknowledgements() throws InterruptedException {
+        FaultyInstance leader = round.before().leader();
+        long millis = 20L + random.nextInt(200);
+        int percent = random.nextInt(30);
+        stage.network().impose((from, to, link) -> {
+            if (to.equals(leader.address())) {
+                link.delay(millis);
+                link.lose(percent);
+            }
+        });
+        return "to " + leader + " up to " + millis + " ms, " + percent + " % lost" + heal();
+    }
+
     /** What the fence is for: the majority runs on, but only a voter that is cut off from it reaches the database. */
     String minorityHasDatabase() throws InterruptedException {
         FaultyInstance alone = Round.shuffled(round.before().voters(), random).get(0);

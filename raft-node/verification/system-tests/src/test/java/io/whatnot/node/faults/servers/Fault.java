@@ -55,6 +55,8 @@ enum Fault implements FaultKind {
     DELAY("delay", 3, Faults::delay),
     /** F4: as TCP makes of it, and connections that break. */
     LOSS("delay", 3, Faults::loss),
+    /** F4: only from the followers to the leader. */
+    LATE_ACKNOWLEDGEMENTS("delay", 3, Faults::lateAcknowledgements),
     /** F4. */
     BREAK_CONNECTIONS("delay", 2, Faults::breakConnections),
     /** F6: a node comes back with old metadata, refuses, and is put right. */

@@ -403,6 +403,21 @@ final class Faults {
         return percent + " %";
     }
 
+    String lateAcknowledgements() throws InterruptedException {
+        int leader = leader();
+        long millis = 20L + random.nextInt(200);
+        int percent = random.nextInt(30);
+        for (int node = 0; node < network.nodes(); node++) {
+            network.change(node, leader, link -> {
+                link.delay(millis);
+                link.lose(percent);
+            });
+        }
+        last(2_000, 6_000);
+        network.heal();
+        return "to " + FaultyNetwork.name(leader) + " up to " + millis + " ms, " + percent + " % lost";
+    }
+
     String breakConnections() throws InterruptedException {
         int times = 3 + random.nextInt(10);
         for (int i = 0; i < times; i++) {
