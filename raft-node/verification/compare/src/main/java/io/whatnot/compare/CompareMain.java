@@ -18,8 +18,8 @@ public final class CompareMain {
             System.exit(1);
             return;
         }
-        Servers.Site site =
-                new Servers.Site(Path.of(args[0]), Path.of(args[1]), Path.of(args[3]), options.disk(), new Processes());
+        Servers.Site site = new Servers.Site(
+                Path.of(args[0]), Path.of(args[1]), Path.of(args[3]), options.disk(), new Processes(), Hosts.LOOPBACK);
         Results results = new Results();
         new Comparison(options, site, results, new Report(options, results, Path.of(args[2]))).run();
         if (results.hasFailures()) {

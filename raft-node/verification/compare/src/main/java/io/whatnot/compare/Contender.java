@@ -3,7 +3,7 @@ package io.whatnot.compare;
 import java.util.Locale;
 
 /** A system in the comparison, and a column of its table. */
-enum Contender {
+public enum Contender {
     WHATNOT("Whatnot"),
     /** Three elastic instances with Java's default flags. They have rows of their own, in Whatnot's column. */
     ELASTIC("Whatnot, elastic"),

@@ -21,7 +21,7 @@ public final class ElasticInstance {
     }
 
     /** Returns when this instance is ready, and the cluster has at least so many copies of its data. */
-    static NamespaceManager join(String folder, String endpoint, int copies) throws IOException {
+    public static NamespaceManager join(String folder, String endpoint, int copies) throws IOException {
         NamespaceManager instance = NamespaceManager.elastic("compare", new FolderPeers(Path.of(folder), endpoint));
         await("the elastic cluster")
                 .atMost(Duration.ofSeconds(100))

@@ -19,7 +19,7 @@ public final class HazelcastMember {
         Files.createFile(Path.of(args[0]));
     }
 
-    static CPSubsystem start(String endpoint, List<String> members) {
+    public static CPSubsystem start(String endpoint, List<String> members) {
         URI address = URI.create("//" + endpoint);
         Config config = new Config();
         config.setProperty("hazelcast.logging.type", "slf4j");

@@ -54,8 +54,8 @@ public final class Processes {
                         "core",
                         "client-sdk",
                         "client-sdk/cache",
-                        "client-sdk/spring",
-                        "client-sdk/hibernate",
+                        "client-sdk/integrations/spring",
+                        "client-sdk/integrations/hibernate",
                         "raft-node")
                 .map(module -> release().resolve(module + "/target/classes") + File.pathSeparator)
                 .collect(Collectors.joining());
@@ -90,7 +90,7 @@ public final class Processes {
     }
 
     /** Starts a process whose whole output goes to a file. */
-    Process start(ProcessBuilder builder, Path log) throws IOException {
+    public Process start(ProcessBuilder builder, Path log) throws IOException {
         return start(builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile())));
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,31 +20,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A new cluster of one system, on loopback, with the defaults of that system. */
-final class Servers {
-    private static final String HOST = "127.0.0.1";
-
+/** A new cluster of one system, with the defaults of that system. */
+public final class Servers {
     /** Above the ports of scripts/cluster, and below those of outgoing connections. */
     private static final AtomicInteger LAST_PORT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(30_000, 32_500));
 
     /** Where all clusters run. The folder {@code data} is in memory, unless {@code disk} is true. */
-    record Site(Path root, Path data, Path logs, boolean disk, Processes processes) {}
+    public record Site(Path root, Path data, Path logs, boolean disk, Processes processes, Hosts hosts) {}
 
     private final Site site;
     private final Contender contender;
     private final List<ProcessHandle> running = new ArrayList<>();
 
-    Servers(Site site, Contender contender) {
+    public Servers(Site site, Contender contender) {
         this.site = site;
         this.contender = contender;
     }
 
     /** Returns the addresses for clients. */
-    List<String> start() throws IOException, InterruptedException {
+    public List<String> start() throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory(site.data, contender.id());
         return switch (contender) {
-            case WHATNOT, RELEASE -> startWhatnot();
+            case WHATNOT, RELEASE -> usesScript() ? startWhatnot() : startWhatnotApart(folder);
             case ELASTIC, ELASTIC_RELEASE -> startElastic(folder);
             case FLOOR -> startFloor(folder);
             case ETCD -> startEtcd(folder);
@@ -59,9 +58,9 @@ final class Servers {
         return List.copyOf(running);
     }
 
-    void stop() throws IOException, InterruptedException {
+    public void stop() throws IOException, InterruptedException {
         running.forEach(ProcessHandle::destroyForcibly);
-        if (contender.isWhatnot()) {
+        if (usesScript()) {
             for (int node = 0; node < NODES; node++) {
                 if (Files.exists(whatnotFile(node, "log"))) {
                     Files.copy(whatnotFile(node, "log"), log(node), StandardCopyOption.REPLACE_EXISTING);
@@ -72,6 +71,30 @@ final class Servers {
             running.forEach(process -> process.onExit().join());
         }
         running.clear();
+    }
+
+    /** It runs its nodes on one host. */
+    private boolean usesScript() {
+        return contender.isWhatnot() && site.hosts.equals(Hosts.LOOPBACK);
+    }
+
+    private List<String> startWhatnotApart(Path folder) throws IOException {
+        List<String> clients = freeAddresses();
+        List<String> peers = freeAddresses();
+        String nodes = IntStream.range(0, NODES)
+                .mapToObj(node ->
+                        "{id: n%d, client: '%s', raft: '%s'}".formatted(node, clients.get(node), peers.get(node)))
+                .collect(Collectors.joining(", "));
+        for (int node = 0; node < NODES; node++) {
+            Path file = Files.writeString(
+                    folder.resolve(node + ".yaml"),
+                    "{cluster: compare, node: n%d, data: '%s', insecure: true, nodes: [%s]}"
+                            .formatted(node, folder.resolve("n" + node), nodes));
+            ProcessBuilder java = Processes.java("1g", "io.whatnot.node.NodeMain", List.of("--config=" + file));
+            java.command().set(java.command().indexOf("-cp") + 1, System.getProperty("compare.nodeClassPath"));
+            launch(node, java);
+        }
+        return awaitPorts(clients);
     }
 
     private List<String> startWhatnot() throws IOException, InterruptedException {
@@ -109,17 +132,18 @@ final class Servers {
     private List<String> startElastic(Path folder) throws IOException {
         for (int node = 0; node < NODES - 1; node++) {
             Path ready = folder.resolve("ready" + node);
-            List<String> arguments = List.of(ready.toString(), folder.toString(), address(freePairOfPorts()));
+            List<String> arguments = List.of(ready.toString(), folder.toString(), address(node, freePairOfPorts()));
             ProcessBuilder java = Processes.defaultJava(ElasticInstance.class.getName(), arguments);
             launch(node, contender.isRelease() ? Processes.withRelease(java) : java);
             awaitStart(() -> Files.exists(ready));
         }
-        return List.of(folder.toString(), address(freePairOfPorts()));
+        return List.of(folder.toString(), address(NODES - 1, freePairOfPorts()));
     }
 
     /** The leader starts last, and connects to the others. */
     private List<String> startFloor(Path folder) throws IOException {
-        List<Integer> ports = freePorts(NODES);
+        List<Integer> ports =
+                IntStream.range(0, NODES).mapToObj(node -> freePort()).toList();
         for (int node = NODES - 1; node >= 0; node--) {
             Path ready = folder.resolve("ready" + node);
             List<String> arguments = new ArrayList<>(List.of(ready.toString()));
@@ -127,18 +151,18 @@ final class Servers {
             launch(node, Processes.java("64m", FloorNode.class.getName(), arguments));
             awaitStart(() -> Files.exists(ready));
         }
-        return List.of(address(ports.get(0)));
+        return List.of(address(0, ports.get(0)));
     }
 
     private List<String> startEtcd(Path folder) throws IOException {
-        List<Integer> clients = freePorts(NODES);
-        List<Integer> peers = freePorts(NODES);
+        List<String> clients = freeAddresses();
+        List<String> peers = freeAddresses();
         String members = IntStream.range(0, NODES)
-                .mapToObj(node -> "e" + node + "=http://" + address(peers.get(node)))
+                .mapToObj(node -> "e" + node + "=http://" + peers.get(node))
                 .collect(Collectors.joining(","));
         for (int node = 0; node < NODES; node++) {
-            String client = "http://" + address(clients.get(node));
-            String peer = "http://" + address(peers.get(node));
+            String client = "http://" + clients.get(node);
+            String peer = "http://" + peers.get(node);
             ProcessBuilder etcd = new ProcessBuilder(
                     "etcd",
                     "--name=e" + node,
@@ -157,22 +181,18 @@ final class Servers {
     }
 
     private List<String> startZooKeeper(Path folder) throws IOException {
-        List<Integer> clients = freePorts(NODES);
+        List<String> clients = freeAddresses();
         List<String> common = new ArrayList<>(List.of(
-                "clientPortAddress=" + HOST,
-                "tickTime=2000",
-                "initLimit=10",
-                "syncLimit=5",
-                "maxClientCnxns=0",
-                "admin.enableServer=false"));
+                "tickTime=2000", "initLimit=10", "syncLimit=5", "maxClientCnxns=0", "admin.enableServer=false"));
         for (int node = 0; node < NODES; node++) {
-            common.add("server." + (node + 1) + "=" + address(freePort()) + ":" + freePort());
+            common.add("server." + (node + 1) + "=" + address(node, freePort()) + ":" + freePort() + ";"
+                    + clients.get(node));
         }
         for (int node = 0; node < NODES; node++) {
             Path data = Files.createDirectory(folder.resolve("z" + node));
             Files.writeString(data.resolve("myid"), Integer.toString(node + 1));
             List<String> settings = new ArrayList<>(common);
-            settings.addAll(List.of("dataDir=" + data, "clientPort=" + clients.get(node)));
+            settings.add("dataDir=" + data);
             Path file = Files.write(data.resolve("zoo.cfg"), settings);
             launch(
                     node,
@@ -183,7 +203,7 @@ final class Servers {
     }
 
     private List<String> startHazelcast(Path folder) throws IOException {
-        List<String> addresses = freePorts(NODES).stream().map(Servers::address).toList();
+        List<String> addresses = freeAddresses();
         for (int node = 0; node < NODES; node++) {
             List<String> arguments = List.of(
                     folder.resolve("ready" + node).toString(), addresses.get(node), String.join(",", addresses));
@@ -197,27 +217,28 @@ final class Servers {
     private List<String> startRedis(Path folder) throws IOException {
         int port = freePort();
         List<String> settings = List.of(
-                "bind " + HOST,
+                "bind " + site.hosts.address(0),
+                "protected-mode no",
                 "port " + port,
                 "save \"\"",
                 "appendonly " + (site.disk ? "yes" : "no"),
                 "appendfsync always");
         Path file = Files.write(folder.resolve("redis.conf"), settings);
         launch(0, new ProcessBuilder("redis-server", file.toAbsolutePath().toString()).directory(folder.toFile()));
-        return awaitPorts(List.of(port));
+        return awaitPorts(List.of(address(0, port)));
     }
 
     private void launch(int node, ProcessBuilder server) throws IOException {
-        running.add(site.processes.start(server, log(node)).toHandle());
+        running.add(site.processes.start(site.hosts.on(node, server), log(node)).toHandle());
     }
 
     private Path log(int node) {
         return site.logs.resolve(contender.id() + "-" + (node + 1) + ".log");
     }
 
-    private List<String> awaitPorts(List<Integer> ports) {
-        awaitStart(() -> ports.stream().allMatch(Servers::listens));
-        return ports.stream().map(Servers::address).toList();
+    private List<String> awaitPorts(List<String> addresses) {
+        awaitStart(() -> addresses.stream().allMatch(Servers::listens));
+        return addresses;
     }
 
     private void awaitStart(Callable<Boolean> started) {
@@ -227,20 +248,23 @@ final class Servers {
                 .until(started);
     }
 
-    private static boolean listens(int port) {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+    private static boolean listens(String address) {
+        URI parsed = URI.create("//" + address);
+        try (Socket socket = new Socket(parsed.getHost(), parsed.getPort())) {
             return socket.isConnected();
         } catch (IOException e) {
             return false;
         }
     }
 
-    private static String address(int port) {
-        return HOST + ":" + port;
+    private String address(int node, int port) {
+        return site.hosts.address(node) + ":" + port;
     }
 
-    private static List<Integer> freePorts(int count) {
-        return IntStream.range(0, count).mapToObj(i -> freePort()).toList();
+    private List<String> freeAddresses() {
+        return IntStream.range(0, NODES)
+                .mapToObj(node -> address(node, freePort()))
+                .toList();
     }
 
     /** The first of two ports in a row. */

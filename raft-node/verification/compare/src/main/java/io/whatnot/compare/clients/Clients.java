@@ -28,6 +28,11 @@ public interface Clients {
         throw new UnsupportedOperationException("This system has no elements.");
     }
 
+    /** Writes an element again that this client has created. */
+    default CompletableFuture<?> overwrite(int client, String path) {
+        return create(client, path);
+    }
+
     /** A linearizable read by the client that wrote the element. The result is the size of the value. */
     default CompletableFuture<Integer> read(int client, String path) {
         throw new UnsupportedOperationException("This system has no elements.");

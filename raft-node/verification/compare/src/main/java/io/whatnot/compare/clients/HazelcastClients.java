@@ -40,6 +40,11 @@ public final class HazelcastClients implements Clients {
         }
     }
 
+    /** The only client is a member. */
+    public HazelcastClients(CPSubsystem member) {
+        clients.add(member);
+    }
+
     /** With several addresses, a client sends each request to a random member. With one, it stays there. */
     private static HazelcastInstance connect(List<String> addresses) {
         ClientConfig config = new ClientConfig();
@@ -74,7 +79,7 @@ public final class HazelcastClients implements Clients {
     }
 
     /** Runs in a member, because the open-source edition does not tell its clients who leads. */
-    private static final class Leads implements Callable<Boolean>, Serializable {
+    public static final class Leads implements Callable<Boolean>, Serializable {
         private static final long serialVersionUID = 1;
 
         @Override
@@ -102,9 +107,15 @@ public final class HazelcastClients implements Clients {
 
     @Override
     public CompletableFuture<?> create(int client, String path) {
-        IAtomicReference<byte[]> element = clients.get(client).getAtomicReference(path);
-        elements.put(path, element);
-        return element.setAsync(new byte[VALUE_BYTES]).toCompletableFuture();
+        elements.put(path, clients.get(client).getAtomicReference(path));
+        return overwrite(client, path);
+    }
+
+    @Override
+    public CompletableFuture<?> overwrite(int client, String path) {
+        return Objects.requireNonNull(elements.get(path))
+                .setAsync(new byte[VALUE_BYTES])
+                .toCompletableFuture();
     }
 
     @Override

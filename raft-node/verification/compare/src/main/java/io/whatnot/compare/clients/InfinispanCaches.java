@@ -1,5 +1,6 @@
 package io.whatnot.compare.clients;
 
+import io.whatnot.compare.Hosts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,12 +14,12 @@ import org.infinispan.configuration.global.GlobalConfigurationBuilder;
 import org.infinispan.manager.DefaultCacheManager;
 import org.infinispan.remoting.transport.jgroups.JGroupsTransport;
 
-/** Embedded Infinispan, with synchronous invalidation over TCP on loopback, and with its call for values that come from a database. */
+/** Embedded Infinispan, with synchronous invalidation over TCP, and with its call for values that come from a database. */
 public final class InfinispanCaches implements SharedCache.Factory {
     private static final String STACK = """
             <config xmlns="urn:org:jgroups">
-              <TCP bind_addr="127.0.0.1" bind_port="%d" port_range="0" tcp_nodelay="true" diag.enabled="false"/>
-              <TCPPING initial_hosts="127.0.0.1[%d]" port_range="0"/>
+              <TCP bind_addr="%s" bind_port="%d" port_range="0" tcp_nodelay="true" diag.enabled="false"/>
+              <TCPPING initial_hosts="%s[%d]" port_range="0"/>
               <pbcast.NAKACK2 use_mcast_xmit="false"/><UNICAST3/><pbcast.STABLE/>
               <pbcast.GMS join_timeout="1000" print_local_addr="false"/><FRAG4/>
             </config>""";
@@ -30,20 +31,27 @@ public final class InfinispanCaches implements SharedCache.Factory {
         this.connections = connections;
     }
 
-    /** Infinispan silently uses multicast if it ignores a stack, so this checks the address. */
     @Override
     public SharedCache open(int instance, IntToLongFunction loader) throws Exception {
         int port = freePort();
         firstPort = instance == 0 ? port : firstPort;
-        Path stack = Files.writeString(Files.createTempFile("stack", ".xml"), STACK.formatted(port, firstPort));
+        return open(instance, Hosts.LOOPBACK, port, firstPort, loader);
+    }
+
+    /** Each instance joins after the one before it. Infinispan silently uses multicast if it ignores a stack, so this checks the address. */
+    public SharedCache open(int instance, Hosts hosts, int port, int portOfFirst, IntToLongFunction loader)
+            throws IOException {
+        String host = hosts.address(instance);
+        Path stack = Files.writeString(
+                Files.createTempFile("stack", ".xml"), STACK.formatted(host, port, hosts.address(0), portOfFirst));
         GlobalConfigurationBuilder global = GlobalConfigurationBuilder.defaultClusteredBuilder();
         global.transport().addProperty(JGroupsTransport.CONFIGURATION_FILE, stack.toString());
         DefaultCacheManager manager = connections.add(new DefaultCacheManager(global.build()));
         Files.delete(stack);
-        if (!manager.getPhysicalAddresses().contains("127.0.0.1:" + port)
+        if (!manager.getPhysicalAddresses().contains(host + ":" + port)
                 || manager.getMembers().size() != instance + 1) {
-            throw new IllegalStateException("Infinispan has not formed one cluster on loopback: "
-                    + manager.getPhysicalAddresses() + " has the members " + manager.getMembers());
+            throw new IllegalStateException("Infinispan has not formed one cluster: " + manager.getPhysicalAddresses()
+                    + " has the members " + manager.getMembers());
         }
         manager.defineConfiguration(
                 "cache",

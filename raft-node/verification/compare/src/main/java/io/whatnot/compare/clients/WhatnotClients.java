@@ -36,6 +36,7 @@ public final class WhatnotClients implements Clients {
     public static WhatnotClients sharing(NamespaceManager manager, Connections connections) {
         WhatnotClients shared = new WhatnotClients(List.of(), 0, connections);
         shared.clients.addAll(Collections.nCopies(NODES, manager.namespace(NAMESPACE)));
+        shared.watchers.addAll(shared.clients);
         return shared;
     }
 

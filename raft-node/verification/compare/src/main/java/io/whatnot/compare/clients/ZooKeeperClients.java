@@ -152,6 +152,14 @@ public final class ZooKeeperClients implements Clients {
     }
 
     @Override
+    public CompletableFuture<?> overwrite(int client, String path) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        clients.get(client)
+                .setData(path, new byte[VALUE_BYTES], -1, (code, same, context, stat) -> complete(done, code), null);
+        return done;
+    }
+
+    @Override
     public CompletableFuture<Integer> read(int client, String path) {
         CompletableFuture<Boolean> synced = new CompletableFuture<>();
         CompletableFuture<Integer> read = new CompletableFuture<>();

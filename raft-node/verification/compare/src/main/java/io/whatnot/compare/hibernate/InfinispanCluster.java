@@ -9,12 +9,12 @@ import org.infinispan.configuration.cache.CacheMode;
 import org.infinispan.hibernate.cache.commons.InfinispanBaseRegion;
 
 /** Infinispan's provider in its default clustered configuration, which invalidates synchronously. Its entries don't expire. */
-final class InfinispanCluster {
+public final class InfinispanCluster {
     private static final String PREFIX = "hibernate.cache.infinispan.";
 
     private InfinispanCluster() {}
 
-    static void configure(Configuration settings) {
+    public static void configure(Configuration settings) {
         settings.setProperty("hibernate.cache.region.factory_class", "infinispan")
                 .setProperty(PREFIX + "cfg", "io/whatnot/compare/hibernate/infinispan.xml");
         for (String kind : List.of("entity", "collection")) {
@@ -24,11 +24,11 @@ final class InfinispanCluster {
     }
 
     /** Infinispan runs on if it ignores a setting or finds no other member, so this checks each region of each instance. */
-    static void verify(List<SessionFactory> instances) {
+    public static void verify(List<SessionFactory> instances, int members) {
         for (SessionFactory instance : instances) {
             CacheImplementor regions = instance.getCache().unwrap(CacheImplementor.class);
             for (String name : regions.getCacheRegionNames()) {
-                verify(((InfinispanBaseRegion) regions.getRegion(name)).getCache(), instances.size());
+                verify(((InfinispanBaseRegion) regions.getRegion(name)).getCache(), members);
             }
         }
     }
@@ -43,9 +43,9 @@ final class InfinispanCluster {
         }
         String address = cache.getCacheManager().getCacheManagerInfo().getPhysicalAddresses();
         List<?> members = cache.getRpcManager().getMembers();
-        if (!address.contains("127.0.0.1:") || members.size() != instances) {
-            throw new IllegalStateException("Infinispan has not formed one cluster on loopback: " + cache.getName()
-                    + " at " + address + " has the members " + members);
+        if (!address.contains(System.getProperty("compare.host", "127.0.0.1") + ":") || members.size() != instances) {
+            throw new IllegalStateException("Infinispan has not formed one cluster: " + cache.getName() + " at "
+                    + address + " has the members " + members);
         }
     }
 }

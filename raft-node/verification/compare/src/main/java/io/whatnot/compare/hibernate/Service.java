@@ -49,7 +49,7 @@ final class Service {
                 .until(() -> managers.stream().allMatch(each -> each.readiness().isReady()));
         settings.forEach(each -> instances.add(each.buildSessionFactory()));
         if (provider == Provider.INFINISPAN) {
-            InfinispanCluster.verify(instances);
+            InfinispanCluster.verify(instances, INSTANCES);
         }
     }
 
