@@ -31,7 +31,8 @@
  *       deadlines that are due, and executes each request that has no answer yet. {@code LeaseCommands} asks
  *       {@code Locks}, and grants the lock, queues the request or refuses it. {@code Recalls} marks the cached leases
  *       in its way.
- *   <li>The leader sends the answer with the entry's time. If the request was queued, a later entry grants it. Then
+ *   <li>The leader sends the answer with the entry's time. A follower that has applied the entry sooner gives its own
+ *       answer ({@code EarlyAnswers}). If the request was queued, a later entry grants it. Then
  *       each node <i>pushes</i> the grant to the connections that are attached to the session.
  *   <li>{@code RequestSender} passes the times of request and answer to the session's {@code TimeBound}, which computes
  *       how long the client may trust the lease. {@code CallbackExecutor} completes the caller's future.

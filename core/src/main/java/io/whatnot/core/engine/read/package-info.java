@@ -11,6 +11,8 @@
  *   <li>The leader confirms that it still leads: it sends a heartbeat to each follower, and waits for a majority. A
  *       follower answers on the event loop, unless the answer may need the disk ({@code Replica.isQuick}). It can still
  *       wait there for JRaft's lock, if the node starts to save a vote in the same moment.
+ *       With up to three voters, a follower that asks in the leader's term is that majority, and no heartbeat is sent.
+ *   <li>The read index also covers the entries that the leader has let followers commit on arrival.
  *   <li>When the node has applied the log up to the read index, a read thread answers from the published state.
  * </ol>
  *
