@@ -23,7 +23,7 @@ public final class ReadIndexCall extends ReadIndexClosure {
     private final Executor afterwards;
     private final Scheduler.Timer timeout;
 
-    /** @param afterwards runs its task when all else is applied that the read must see */
+    /** The executor {@code afterwards} runs its task when all else is applied that the read must see. */
     public ReadIndexCall(ReadIndexCallback callback, Executor afterwards, Scheduler timers) {
         super(NO_TIMEOUT);
         this.afterwards = afterwards;

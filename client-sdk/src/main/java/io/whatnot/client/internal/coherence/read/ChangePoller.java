@@ -46,7 +46,7 @@ public final class ChangePoller {
         /** It must serve nothing until it has joined again, from this revision. */
         void suspendAt(long revision);
 
-        /** @param why null if the client could not keep the lease */
+        /** It ends. The reason is null if the client could not keep the lease. */
         void failed(@Nullable Throwable why);
     }
 

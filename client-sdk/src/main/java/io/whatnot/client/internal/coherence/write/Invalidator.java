@@ -22,7 +22,7 @@ public final class Invalidator {
     private final PendingInvalidations pending;
     private int unattended;
 
-    /** @param dropHere runs under the client lock */
+    /** It calls {@code dropHere} under the client lock. */
     public Invalidator(Writing client, Consumer<Map<CachePaths, CacheKeys>> dropHere) {
         this.client = client;
         this.dropHere = dropHere;

@@ -36,7 +36,7 @@ public final class Update {
     private @Nullable MarkedCommit commit;
     private boolean isFinished;
 
-    /** @param owner that of the lease. An update inside another must have the same, or it may wait for the outer one */
+    /** Begins it; see {@code Coherence.update}. */
     public Update(CacheWriter writer, Namespace namespace, CacheKeys keys, String owner, Duration wait) {
         this.writer = writer;
         this.lock = writer.client.context.lock();
