@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * replica, unless you set its {@linkplain Builder#replicaLag lag}.
  *
  * <p><b>A writer that fails leaves no stale value beyond its session.</b> A process repeats a failed invalidation until it succeeds. It
- * is known as a writer from the moment when it has built the cache. If its session ends, other than by an orderly close of a client that
+ * is known as a writer once it has built the cache and reached its cluster. If its session ends, other than by an orderly close of a client that
  * has invalidated all its changes, all processes drop the cache. {@link Builder#announcesChanges} limits that to the time of a change.
  *
  * <p>A writer sends the hash of its key's {@linkplain KeyText text} to all readers, and waits for their answers. A process serves entries

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
 import java.lang.ref.Reference;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -245,6 +247,50 @@ final class FailingWriterTest extends Processes {
         assertThat(reader.get(KEY)).isEqualTo("new");
         passUntil(() -> reader.get(KEY).equals(reader.getIfPresent(KEY)));
         assertThat(reader.getIfPresent(NEIGHBOUR)).isEqualTo("old");
+    }
+
+    private void timeOut(List<Long> keys) {
+        assertThatThrownBy(() -> writer.updateAll(keys, () -> {
+                    throw new SQLTimeoutException();
+                }))
+                .isInstanceOf(SQLTimeoutException.class);
+    }
+
+    @Test
+    void aSecondTimeOutDoesNotTrustTheMarkOfTheFirst() throws Exception {
+        timeOut(List.of(KEY));
+        writerClient.namespace("shop").deleteRecursive("/products/coherent-cache/marks", Put.with());
+
+        timeOut(List.of(KEY));
+        assertThat(reader.get(KEY)).isEqualTo("old");
+        change(KEY);
+
+        assertThat(reader.get(KEY)).isEqualTo("new");
+    }
+
+    @Test
+    void theKeysOfOldTimeOutsDoNotCountTowardsTheLimit() {
+        timeOut(LongStream.range(1_000, 2_000).boxed().toList());
+        passUntil(() -> reader.get(1_000L).equals(reader.getIfPresent(1_000L)));
+
+        timeOut(List.of(KEY));
+
+        assertThat(reader.get(NEIGHBOUR)).isEqualTo(reader.getIfPresent(NEIGHBOUR));
+    }
+
+    @Test
+    void anOrderlyCloseLeavesNoMarkOfAnUpdateThatWaits() throws Exception {
+        reader.update(NEIGHBOUR, () -> {
+            Future<?> waiting = inThread(() -> {
+                writer.update(KEY, () -> change(KEY));
+                return null;
+            });
+            until(() -> marks() == 2);
+            writerClient.close();
+            assertThatThrownBy(waiting::get).hasCauseInstanceOf(WhatnotException.class);
+        });
+
+        assertThat(reader.get(KEY)).isEqualTo("old").isEqualTo(reader.getIfPresent(KEY));
     }
 
     @Test

@@ -34,6 +34,7 @@ final class GuardedRowTest extends Processes {
                         guard.enter(writing, KEY, lease.token());
                         lease.ensureHeld(Duration.ZERO);
                         writerClient.close();
+                        passUntil(() -> marks() == 0);
                         var read = inThread(
                                 () -> reader.get(KEY, key -> first(reading, "select name from products for update")));
                         until(() -> first(writing, "select count(blocker_id) from information_schema.sessions")

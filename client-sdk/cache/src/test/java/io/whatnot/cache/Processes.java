@@ -59,6 +59,12 @@ abstract class Processes {
         return database.getOrDefault(key, "old");
     }
 
+    long marks() throws InterruptedException {
+        return readerClient.namespace("shop").subtree("/products/coherent-cache/marks").stream()
+                .filter(element -> element.value().size() > 0)
+                .count();
+    }
+
     void change(long key) {
         database.put(key, "new");
     }

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Counts the round trips of each operation between elastic instances, on the virtual clock. The clients and the engines are the real ones.
  * {@code EarlyCommitClusterTest} checks that the real log needs no more messages than the simulated one.
  */
+@SuppressWarnings("NullAway") // each test starts its own cluster
 final class RoundTripsTest {
     private static final long MILLI = 1_000_000;
     private static final long ROUND_TRIP_MILLIS = 80;

@@ -4,6 +4,7 @@ import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class UnknownOutcome {
     /** Ends a cycle of causes. */
     private static final int DEPTH_MAX = 32;
+
+    /** SQL's class "connection exception", and its state "statement completion unknown". */
+    private static final String STATES = "08.*|40003";
 
     private UnknownOutcome() {}
 
@@ -32,8 +36,14 @@ public final class UnknownOutcome {
                 || cause instanceof InterruptedException
                 || cause instanceof CancellationException
                 || cause instanceof SQLRecoverableException
+                || cause instanceof SQLNonTransientConnectionException
                 || (cause instanceof SQLException sql
-                        && String.valueOf(sql.getSQLState()).startsWith("08"))
-                || cause.getClass().getSimpleName().contains("Timeout"); // each driver has classes of its own
+                        && String.valueOf(sql.getSQLState()).matches(STATES))
+                || isTimeOut(cause.getClass());
+    }
+
+    /** Each driver has classes of its own. */
+    private static boolean isTimeOut(@Nullable Class<?> type) {
+        return type != null && (type.getSimpleName().contains("Timeout") || isTimeOut(type.getSuperclass()));
     }
 }

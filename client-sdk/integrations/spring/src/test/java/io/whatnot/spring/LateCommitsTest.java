@@ -14,6 +14,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 
 /** A database goes on with a statement or a commit whose client has given up. Another program plays that late commit here. */
+@SuppressWarnings("NullAway.Init") // each test starts its own instances
 final class LateCommitsTest extends TableInstances {
     private static final String CONNECTION_LOST = "08006";
     private static final String DUPLICATE_KEY = "23505";

@@ -117,15 +117,15 @@ public final class Coherence {
     }
 
     /**
-     * The same, and registers it now. The future never fails. It completes after this time at the latest, and at once while the client
-     * is known to be without its cluster.
+     * The same, and registers it now. The future never fails. It completes after this time at the latest, and at once while an
+     * earlier registration of the client is still running after such a wait.
      */
     public CompletableFuture<Void> register(Duration patience) {
         return write(writer -> {
             writer.registration.stay(true);
             CompletableFuture<Void> registered = writer.registration.ensure();
             CompletableFuture<Void> waited = new CompletableFuture<>();
-            if (awaitsStart() || !client.slowRegistration.isDone()) {
+            if (!client.slowRegistration.isDone()) {
                 waited.complete(null);
                 return waited;
             }

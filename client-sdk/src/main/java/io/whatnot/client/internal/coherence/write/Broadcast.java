@@ -38,7 +38,7 @@ final class Broadcast {
         /** At least one, and all of one namespace. */
         List<CachePaths> caches();
 
-        /** @param isShort whether it must name all keys in place of a list, for which there is no room */
+        /** A short one names all keys in place of a list, for which there is no room. */
         Command command(boolean isShort);
 
         /** The command has taken effect. That can happen again, and after a time-out. */

@@ -33,6 +33,8 @@ public final class CacheWriter {
     }
 
     /**
+     * Begins to mark the keys of a commit.
+     *
      * @param groups they cover all the keys, and are marked instead if this client has too many marks
      * @param isAttended whether a thread waits for the invalidation that may follow, so that it must not fail early
      */
@@ -62,7 +64,11 @@ public final class CacheWriter {
 
     /** The same for the keys of a change that may still be committed, although its writer has ended. */
     public CompletableFuture<Void> hideUnknown(CacheKeys keys) {
-        return hideWhile(sharedMarks.itemsFor(keys), () -> false);
+        Collection<Long> items = sharedMarks.itemsFor(keys);
+        if (client.refusal(cache) == null) {
+            sharedMarks.refresh(items);
+        }
+        return hideWhile(items, () -> false);
     }
 
     /** Whether it has nothing in the cluster, and no work left. */

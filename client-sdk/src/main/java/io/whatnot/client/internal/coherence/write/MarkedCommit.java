@@ -37,8 +37,20 @@ public final class MarkedCommit {
         return ready;
     }
 
-    boolean isUsableFor(Duration time) {
-        return own != null && own.isUsableFor(time);
+    /** A client that closes deletes the mark of an update that waits. */
+    void awaitLease() {
+        if (own != null) {
+            own.awaitsLease = true;
+        }
+    }
+
+    /** The update has its lease. Returns whether the mark can last for this time. */
+    boolean claimFor(Duration time) {
+        if (own == null || client.hasLeft) {
+            return false;
+        }
+        own.awaitsLease = false;
+        return own.isUsableFor(time);
     }
 
     /**

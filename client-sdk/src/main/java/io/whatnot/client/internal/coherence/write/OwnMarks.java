@@ -144,12 +144,13 @@ final class OwnMarks {
         return cleanUp == null && ended.isEmpty();
     }
 
-    /** The client is closing. Completes when the marks of its past commits are deleted, or that has failed. */
+    /** The client is closing. Completes when the marks that no commit needs are deleted, or that has failed. */
     CompletableFuture<Void> leave() {
         if (cleanUp != null) {
             cleanUp.stop();
             cleanUp = null;
         }
+        existing.stream().filter(element -> element.awaitsLease).toList().forEach(Element::withdraw);
         return deleteEnded();
     }
 
@@ -166,6 +167,9 @@ final class OwnMarks {
 
         /** The ended mark at the same path, until the outcome of this put is known. */
         private @Nullable Element replaced;
+
+        /** Its update can't have begun. */
+        boolean awaitsLease;
 
         private boolean isPut;
         private long putNanos;
@@ -216,6 +220,13 @@ final class OwnMarks {
         void cancel() {
             if (isPut && !isCancelled) {
                 delete(outcome -> {});
+            }
+            isCancelled = true;
+        }
+
+        private void withdraw() {
+            if (isPut && !isCancelled) {
+                ended.add(this);
             }
             isCancelled = true;
         }

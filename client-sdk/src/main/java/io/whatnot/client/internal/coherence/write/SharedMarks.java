@@ -70,12 +70,27 @@ final class SharedMarks {
             }
         }
         if (!missing.isEmpty()) {
-            byGroup.values().removeIf(mark -> !isUsable(mark, Mark.WAIT));
+            forgetOld();
             Mark mark = new Mark(client, cache, CacheKeys.of(missing)).put(Mark.WAIT);
             missing.forEach(group -> byGroup.put(group, mark));
             marks.add(mark);
         }
         return Mark.allReady(marks);
+    }
+
+    /** Puts the marks of these groups again, because somebody may have deleted them. They keep their paths, so their number does not grow. */
+    void refresh(Collection<Long> groups) {
+        for (long group : groups) {
+            Mark old = byGroup.get(group);
+            if (old != null && old.ready.isDone()) {
+                Mark again = new Mark(client, cache, old.path, old.keys).put(Mark.WAIT);
+                old.keys.items().forEach(item -> byGroup.replace(item, old, again));
+            }
+        }
+    }
+
+    private void forgetOld() {
+        byGroup.values().removeIf(mark -> !isUsable(mark, Mark.WAIT));
     }
 
     private static boolean isUsable(Mark mark, Duration time) {
@@ -84,6 +99,7 @@ final class SharedMarks {
 
     /** The items by which it can hide these keys. Beyond a number, that is the whole cache. */
     Collection<Long> itemsFor(CacheKeys keys) {
+        forgetOld();
         return byGroup.size() + ended.size() + keys.size() > KEYS_MAX ? CacheKeys.ALL.items() : keys.items();
     }
 

@@ -64,6 +64,9 @@ public final class Update {
         lock.run(() -> {
             lock.later(() -> await(Futures.attempt(request::acquireAsync), attempt));
             commit = writer.ownMarks.areFew() ? mark() : null;
+            if (commit != null) {
+                commit.awaitLease();
+            }
         });
     }
 
@@ -92,7 +95,7 @@ public final class Update {
 
     /** An update that takes long gets shared marks before its own has too little time left. */
     private CompletableFuture<Void> markAfterGrant() {
-        if (commit == null || !commit.isUsableFor(SharedMarks.LEFT_MIN.plusSeconds(10))) {
+        if (commit == null || !commit.claimFor(SharedMarks.LEFT_MIN.plusSeconds(10))) {
             cancel();
             commit = mark();
         }

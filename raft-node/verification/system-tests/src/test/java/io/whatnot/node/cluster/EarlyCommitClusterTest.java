@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Node 0 leads, and the acknowledgements of its followers are held back. Its entries and the clients' calls pass. */
 @Timeout(120)
+@SuppressWarnings("NullAway.Init") // each test starts its own cluster
 final class EarlyCommitClusterTest {
     private static final int ELECTION_MILLIS = 600_000;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
