@@ -7,7 +7,6 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
-import java.lang.ref.Reference;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -227,7 +226,7 @@ final class FailingWriterTest extends Processes {
 
         assertThat(reader.get(KEY)).isEqualTo("old");
         passUntil(() -> reader.get(KEY).equals("new"));
-        Reference.reachabilityFence(bare);
+        assertThat(bare.getIfPresent(KEY)).isNull(); // a cache that is garbage would be no writer
     }
 
     @Test

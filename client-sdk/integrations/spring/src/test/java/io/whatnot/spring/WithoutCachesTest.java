@@ -20,6 +20,7 @@ final class WithoutCachesTest {
     /** Runs in a class loader without the caches. */
     public static final class Request implements Callable<String> {
         @Override
+        @SuppressWarnings("NullAway") // the filter only passes the response on
         public String call() {
             StringBuilder answer = new StringBuilder();
             new ApplicationContextRunner()
