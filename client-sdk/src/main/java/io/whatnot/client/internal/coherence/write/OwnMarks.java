@@ -225,8 +225,8 @@ final class OwnMarks {
         }
 
         private void withdraw() {
-            if (isPut && !isCancelled) {
-                ended.add(this);
+            if (!isCancelled) {
+                ended.add(this); // its deletion follows its put, also if that is not answered yet
             }
             isCancelled = true;
         }

@@ -39,7 +39,8 @@ final class FaultsTest {
     @Test
     void faultsAreNamedOneByOneOrByGroup() {
         assertThat(Fault.parse("kill-all,delay"))
-                .containsExactly(Fault.KILL_ALL, Fault.DELAY, Fault.LOSS, Fault.BREAK_CONNECTIONS);
+                .containsExactly(
+                        Fault.KILL_ALL, Fault.DELAY, Fault.LOSS, Fault.LATE_ACKNOWLEDGEMENTS, Fault.BREAK_CONNECTIONS);
         assertThatThrownBy(() -> Fault.parse("kill,earthquake"))
                 .hasMessageContaining("no fault \"earthquake\"")
                 .hasMessageContaining("partition");
