@@ -43,7 +43,7 @@ final class CachedLoadsTest extends TwoInstances {
 
     @BeforeEach
     void awaitTheEndOfAllMarks() {
-        cluster.pass(Duration.ZERO);
+        cluster.pass(Duration.ofMillis(100)); // the end of a mark may wait so long
     }
 
     @Test
@@ -151,7 +151,7 @@ final class CachedLoadsTest extends TwoInstances {
             reader.openSession().close();
             pool.getConnection().close();
             setPrice(11);
-            cluster.pass(Duration.ZERO);
+            cluster.pass(Duration.ofMillis(100)); // the end of a mark may wait so long
 
             assertThat(readersPrice()).as("the price in the old snapshot").isEqualTo(10);
             assertThat(cached(TwoInstances::price)).isEqualTo(11);

@@ -92,7 +92,7 @@ final class CachedTransactionsTest extends TwoInstances {
             reader.inSession(view -> {
                 sum(view);
                 setPrice(11);
-                cluster.pass(Duration.ZERO);
+                cluster.pass(Duration.ofMillis(100)); // the end of a mark may wait so long
                 view.beginTransaction();
                 assertThat(price(view)).isEqualTo(10);
                 view.getTransaction().commit();
@@ -220,7 +220,7 @@ final class CachedTransactionsTest extends TwoInstances {
                 session -> product(session, 2).colours.size();
         cached(colours);
         nextCommit.set(connection -> {
-            cluster.pass(Duration.ZERO);
+            cluster.pass(Duration.ofMillis(100)); // the end of a mark may wait so long
             assertThat(reader.fromTransaction(colours)).isZero();
             connection.commit();
         });

@@ -176,7 +176,7 @@ final class Side implements AutoCloseable {
                 AFTERWARDS + attempt(() -> Beans.show(result, 1)) + " and " + attempt(() -> Beans.show(result, 2))));
         CurrentUser.NAME.set(outerUser);
         if (cluster != null) {
-            cluster.pass(Duration.ZERO); // the release of a mark reaches the readers
+            cluster.pass(Duration.ofMillis(100)); // the end of a mark may wait so long
         }
         return seen;
     }
