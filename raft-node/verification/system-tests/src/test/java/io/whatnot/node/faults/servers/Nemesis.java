@@ -45,7 +45,7 @@ final class Nemesis {
     private final List<Fault> kinds;
     private final BiConsumer<String, String> violated;
     private final Consumer<String> out;
-    private final long beganNanos = System.nanoTime();
+    private long beganNanos;
     private long epoch;
     private long writableMillisMax;
     private final Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
@@ -86,6 +86,8 @@ final class Nemesis {
 
     /** Goes on for so long, or until something is so wrong that nothing is to be learnt any more; then all is healed. */
     void run(Duration time) throws IOException, InterruptedException {
+        awaitLoad();
+        beganNanos = System.nanoTime();
         epoch = cluster.epoch();
         Faults on = new Faults(cluster, clients, violated);
         try {
@@ -116,6 +118,16 @@ final class Nemesis {
             }
         } finally {
             cluster.network().heal();
+        }
+    }
+
+    /**
+     * Waits until the clients write, and writes once. Otherwise the first fault would meet no client, and the time until
+     * the cluster is writable again would include the start of the clients' JVMs and of the prober.
+     */
+    private void awaitLoad() throws InterruptedException {
+        if (!cluster.awaitReplication(WHOLE) || !write(WHOLE)) {
+            throw new IllegalStateException("the cluster takes no writes before any fault: " + cluster.disturbance());
         }
     }
 
