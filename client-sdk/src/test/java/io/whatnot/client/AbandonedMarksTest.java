@@ -25,7 +25,7 @@ final class AbandonedMarksTest extends CachingClients {
     private final Coherence cache = Coherence.of(ns, "/products", 1, Duration.ofSeconds(3), cluster.clock::nanoTime);
 
     private MarkedCommit mark() {
-        return cache.mark(CacheKeys.of(KEY.asKey()), List.of(KEY.asGroup()));
+        return MarkedCommit.begin(cache.writer, CacheKeys.of(KEY.asKey()), List.of(KEY.asGroup()));
     }
 
     private void commit() {

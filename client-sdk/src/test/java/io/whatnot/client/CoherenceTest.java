@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
@@ -42,7 +42,7 @@ final class CoherenceTest extends CachingClients {
 
         assertThat(old.node("a:1").calls(FakeCall.aCommand())).hasSizeLessThan(20);
         assertThat(own.health().toString()).contains("stores nothing", "feature level 12");
-        assertThat(new WriteSet().add(cache, CacheKeys.of(KEY.asKey())).invalidate(Duration.ofMinutes(1)))
+        assertThat(new WriteSet().add(cache.writer, CacheKeys.of(KEY.asKey())).invalidate(Duration.ofMinutes(1)))
                 .isCompleted();
         old.client().admin().raiseLevel(FeatureLevel.NEWEST);
         // The refusal counts for 10 s, and a pause lasts up to 5 s.
@@ -58,7 +58,7 @@ final class CoherenceTest extends CachingClients {
     void aProcessDropsItsOwnEntryAlthoughItsInvalidationIsRefused() {
         Entry<String> entry = load(KEY);
         node.next(FakeCall.of(ElementCommand.Put.class), FakeCall.refused(ErrorCode.PERMISSION_DENIED));
-        assertThat(new WriteSet().add(reader, CacheKeys.of(KEY.asKey())).invalidate(Duration.ofMinutes(1)))
+        assertThat(new WriteSet().add(reader.writer, CacheKeys.of(KEY.asKey())).invalidate(Duration.ofMinutes(1)))
                 .isCompletedExceptionally();
         assertThat(entry.isCurrent()).isFalse();
     }

@@ -24,7 +24,7 @@ final class CutOffWriterTest {
     /** A change keeps running, so that the client is still registered. */
     @BeforeEach
     void loseTheLeaderForMostOfTheTtl() {
-        cluster.await(cache.announce().known());
+        cluster.await(cache.writer.announceChange());
         node.every(FakeCall.of(SessionCommand.Heartbeat.class), FakeNode.noLeader());
         cluster.clock.passMillis(3_200);
         node.every(FakeCall.aCommand(), FakeNode.noLeader());
@@ -36,24 +36,24 @@ final class CutOffWriterTest {
     void aChangeWaitsForTheHeartbeat() {
         answerOnlyARead();
 
-        CompletableFuture<Void> known = cache.announce().known();
+        CompletableFuture<Void> known = cache.writer.announceChange();
         cluster.clock.passMillis(600);
         assertThat(known).isNotDone();
 
         node.asUsual();
         heartbeats.forEach(FakeCall::carryOutAndAnswer);
         cluster.await(known);
-        assertThat(cache.isRegistered()).isTrue();
+        assertThat(cache.writer.isRegistered()).isTrue();
     }
 
     @Test
     void aChangeWaitsForTheNextSessionIfTheHeartbeatComesTooLate() {
         answerOnlyARead();
 
-        cluster.await(cache.announce().known());
+        cluster.await(cache.writer.announceChange());
 
         assertThat(node.calls(FakeCall.of(SessionCommand.Open.class))).hasSize(2);
-        assertThat(cache.isRegistered()).isTrue();
+        assertThat(cache.writer.isRegistered()).isTrue();
     }
 
     @Test
@@ -63,11 +63,11 @@ final class CutOffWriterTest {
         assertRefused();
         cluster.await(shop.getAsync("/stock", Consistency.LINEARIZABLE));
 
-        CompletableFuture<Void> known = cache.announce().known();
+        CompletableFuture<Void> known = cache.writer.announceChange();
         node.asUsual();
 
         cluster.await(known);
-        assertThat(cache.isRegistered()).isTrue();
+        assertThat(cache.writer.isRegistered()).isTrue();
     }
 
     @Test
@@ -84,12 +84,12 @@ final class CutOffWriterTest {
         Namespace patient = other.client(Simulated.options(List.of("b:1"), "bob", "", 120_000, 5_000, 0.01))
                 .namespace("shop");
         Coherence prices = Coherence.of(patient, "/prices", 10, Duration.ofMillis(2_500), () -> 0);
-        other.await(prices.announce().known());
+        other.await(prices.writer.announceChange());
         other.node("b:1").every(FakeCall.of(SessionCommand.Heartbeat.class), heartbeats::add);
         other.clock.passMillis(85_000);
         other.await(patient.getAsync("/stock", Consistency.LINEARIZABLE));
 
-        CompletableFuture<Void> known = prices.announce().known();
+        CompletableFuture<Void> known = prices.writer.announceChange();
         other.clock.passMillis(6_000);
 
         assertThatThrownBy(() -> known.getNow(null)).hasMessageContaining("could not register as a writer");
@@ -102,6 +102,7 @@ final class CutOffWriterTest {
     }
 
     private void assertRefused() {
-        assertThatThrownBy(() -> cache.announce().known().getNow(null)).hasMessageContaining("can't reach its cluster");
+        assertThatThrownBy(() -> cache.writer.announceChange().getNow(null))
+                .hasMessageContaining("can't reach its cluster");
     }
 }

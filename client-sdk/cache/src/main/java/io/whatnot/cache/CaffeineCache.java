@@ -9,9 +9,8 @@ import io.whatnot.cache.internal.Reason;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.client.internal.coherence.read.Entry;
-import io.whatnot.client.internal.coherence.write.Announcement;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.core.model.CacheKeys;
 import java.time.Duration;
 import java.util.Collection;
@@ -37,6 +36,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     final KeyHasher hasher;
     final Duration writeWait;
     private final Duration readWait;
+    private final boolean hasOwnExpiry;
     private final boolean hasOwnReplicaLag;
     private volatile long replicaLagNanos;
     private final Coherence coherence;
@@ -58,12 +58,13 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         this.hasher = new KeyHasher(settings);
         this.writeWait = settings.writeWait;
         this.readWait = settings.readWait;
+        this.hasOwnExpiry = settings.expireAfterWrite != null;
         this.hasOwnReplicaLag = settings.replicaLag != null;
         this.replicaLagNanos = settings.replicaLag == null ? 0 : settings.replicaLag.toNanos();
         this.coherence = Coherence.of(
                 settings.namespace, settings.path, settings.maximumSize, settings.readerTimeout, System::nanoTime);
         if (!settings.announcesChanges) {
-            Errors.awaitUninterruptibly(coherence.register(REGISTRATION_WAIT));
+            Errors.awaitUninterruptibly(coherence.writer.register(REGISTRATION_WAIT));
         }
     }
 
@@ -201,6 +202,9 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         } else if (!isReplicated(entry, beganNanos)) {
             counts.unstored.count(Obstacle.REPLICA_LAG);
         } else {
+            if (!hasOwnExpiry) {
+                entry.expireByDefault();
+            }
             entries.put(key, entry);
             counts.puts.increment();
         }
@@ -223,12 +227,14 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     @Override
     public <T extends @Nullable Object, E extends Exception> T update(K key, LeasedAction<T, E> action)
             throws E, InterruptedException {
+        Objects.requireNonNull(action, "the action is null");
         return writer().update(coherence, hasher.items(Collections.singleton(key)), action);
     }
 
     @Override
     public <E extends Exception> void updateAll(Collection<? extends K> keys, Action<E> action)
             throws E, InterruptedException {
+        Objects.requireNonNull(action, "the action is null");
         if (keys.isEmpty()) {
             action.run();
         } else {
@@ -278,12 +284,12 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
     @Override
     public void stayRegistered() {
-        coherence.stayRegistered();
+        coherence.writer.stayRegistered();
     }
 
     @Override
     public void hide(@Nullable Collection<?> keys) {
-        coherence.hideUnknown(keys == null ? CacheKeys.ALL : hasher.items(keys));
+        coherence.writer.hideUnknown(keys == null ? CacheKeys.ALL : hasher.items(keys));
     }
 
     private Writer writer() {
@@ -304,7 +310,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         if (items.equals(CacheKeys.ALL)) {
             entries.invalidateAll();
         }
-        return writes.add(coherence, items);
+        return writes.add(coherence.writer, items);
     }
 
     @Override
@@ -345,7 +351,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     }
 
     private final class Announced implements Change {
-        private final Announcement announcement = coherence.announce();
+        private final CompletableFuture<Void> known = coherence.writer.announceChange();
         private final Thread thread = Thread.currentThread();
         private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -355,14 +361,14 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
         @Override
         public CompletableFuture<Void> known() {
-            return announcement.known();
+            return known;
         }
 
         @Override
         public void close() {
             if (!isClosed.getAndSet(true)) {
                 announced.computeIfPresent(thread, (same, open) -> open == 1 ? null : open - 1);
-                announcement.end();
+                coherence.writer.endChange();
             }
         }
     }

@@ -231,7 +231,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
      * @param misses all other reads
      * @param loadsWithoutLease the misses that could store nothing: during an update of the key, within a replica's lag, or without the cluster
      * @param droppedStripes how often the process dropped a whole stripe, because it could not learn which keys were written
-     * @param size the approximate number of entries, including outdated ones that are not yet replaced or evicted
+     * @param size the approximate number of entries, including outdated and expired ones that are not yet replaced or evicted
      */
     record Stats(long hits, long misses, long loadsWithoutLease, long droppedStripes, long size) {
         /** The share of hits among the reads; 1 if there was none. */
@@ -258,7 +258,10 @@ public interface CoherentCache<K, V extends @Nullable Object> {
             return this;
         }
 
-        /** Drops an entry this long after its load. That also limits the harm of a change that bypasses the cache. Default: never. */
+        /**
+         * Drops an entry this long after its load, which limits the harm of a change that bypasses the cache. By default, each entry is
+         * served for four to five minutes. {@code ChronoUnit.FOREVER.getDuration()} turns that off.
+         */
         public Builder<K> expireAfterWrite(Duration time) {
             settings.expireAfterWrite(time);
             return this;

@@ -1,7 +1,7 @@
 package io.whatnot.cache;
 
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.core.model.CacheKeys;
 import java.time.Duration;
 import java.util.Collection;

@@ -3,6 +3,7 @@ package io.whatnot.cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.whatnot.client.Namespace;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,7 +28,9 @@ final class Settings {
     @Nullable
     Duration replicaLag;
 
-    private @Nullable Duration expireAfterWrite;
+    @Nullable
+    Duration expireAfterWrite;
+
     private @Nullable Duration expireAfterAccess;
 
     Settings(Namespace namespace, String path) {
@@ -103,7 +106,7 @@ final class Settings {
 
     Caffeine<Object, Object> caffeine() {
         Caffeine<Object, Object> caffeine = Caffeine.newBuilder().maximumSize(maximumSize);
-        if (expireAfterWrite != null) {
+        if (expireAfterWrite != null && !expireAfterWrite.equals(ChronoUnit.FOREVER.getDuration())) {
             caffeine = caffeine.expireAfterWrite(expireAfterWrite);
         }
         if (expireAfterAccess != null) {

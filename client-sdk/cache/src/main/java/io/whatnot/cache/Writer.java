@@ -7,8 +7,8 @@ import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.client.internal.coherence.write.Update;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.ErrorCode;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class Writer {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        Update write = cache.update(keys, owner, wait);
+        Update write = new Update(cache.writer, keys, owner, wait);
         LeaseContext lease = Errors.awaitOrClose(write.ready(), unused -> write.finish(true));
         try (Running running = new Running(cache, write)) { // so a failure to finish does not hide that of the action
             return running.run(action, lease);

@@ -13,6 +13,8 @@ import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -213,6 +215,22 @@ final class FailingWriterTest extends Processes {
         cluster.pause(writerClient);
 
         passUntil(() -> reader.get(KEY).equals("new"));
+    }
+
+    @Test
+    void buildWaitsASecondForTheClusterButOnlyOnceInAnOutage() throws Exception {
+        NamespaceManager starting = cluster.client("starting");
+        cluster.partition(starting);
+        Future<CoherentCache<Long, String>> first = inThread(
+                () -> CoherentCache.in(starting.namespace("shop"), "/products").build());
+
+        assertThatThrownBy(() -> first.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        passUntil(first::isDone);
+
+        assertThat(first.get().get(KEY, this::load)).isEqualTo("old");
+        assertThat(inThread(() ->
+                        CoherentCache.in(starting.namespace("shop"), "/pages").build()))
+                .succeedsWithin(Duration.ofMinutes(1));
     }
 
     @Test

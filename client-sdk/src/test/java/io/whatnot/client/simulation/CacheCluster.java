@@ -7,9 +7,9 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.internal.Simulated;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.client.internal.coherence.read.Entry;
 import io.whatnot.client.internal.coherence.write.Update;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
@@ -93,11 +93,11 @@ abstract class CacheCluster {
         }
 
         CompletableFuture<Void> invalidate(KeyHash key) {
-            return new WriteSet().add(cache, CacheKeys.of(key.asKey())).invalidate(WAIT);
+            return new WriteSet().add(cache.writer, CacheKeys.of(key.asKey())).invalidate(WAIT);
         }
 
         Update update(KeyHash key) {
-            return cache.update(CacheKeys.of(key.asKey()), "", WAIT);
+            return new Update(cache.writer, CacheKeys.of(key.asKey()), "", WAIT);
         }
 
         void die() {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.testing.simulation.SimulatedCluster;
@@ -56,7 +56,7 @@ final class CacheFaultsTest extends CacheCluster {
                 stored(Coherence.of(reader.shop, "/patient", 1, Duration.ofHours(1), reader.process::nanoTime), KEY);
         reader.process.stall(60_000 * MILLI);
         assertThat(await(new WriteSet()
-                        .add(writer.cacheAt("/patient"), CacheKeys.ALL)
+                        .add(writer.cacheAt("/patient").writer, CacheKeys.ALL)
                         .invalidate(WAIT)))
                 .isLessThan(11_000);
         assertThat(entry.isCurrent()).isFalse();
@@ -144,7 +144,7 @@ final class CacheFaultsTest extends CacheCluster {
 
     @Test
     void aCrashDuringALongChangeEmptiesTheCacheAlsoAfterALossOfMemory() {
-        await(writer.cache.announce().known());
+        await(writer.cache.writer.announceChange());
         cluster = cluster.afterLossOfMemory();
         Entry<String> entry = reader.load(KEY);
         pass(20_000);
@@ -217,7 +217,7 @@ final class CacheFaultsTest extends CacheCluster {
                 .mapToObj(bits -> new KeyHash(1, bits))
                 .toList());
         IntStream.range(0, 30)
-                .forEach(write -> await(new WriteSet().add(busy, many).invalidate(WAIT)));
+                .forEach(write -> await(new WriteSet().add(busy.writer, many).invalidate(WAIT)));
 
         assertThat(reader.load(OTHER).isCurrent()).isTrue();
         assertThat(entry.isCurrent()).isFalse();
@@ -226,7 +226,8 @@ final class CacheFaultsTest extends CacheCluster {
     @Test
     void aFullHeapWhileAReaderRecordsWritesHidesNoLaterWrite() {
         Entry<String> entry = reader.load(KEY);
-        assertThatThrownBy(() -> CacheInsides.runOutOfMemoryBetween(reader.cache, reader.cacheAt("/pages"), OTHER))
+        assertThatThrownBy(() ->
+                        CacheInsides.runOutOfMemoryBetween(reader.shop, reader.cache, reader.cacheAt("/pages"), OTHER))
                 .isInstanceOf(OutOfMemoryError.class);
         assertThat(entry.isCurrent()).isTrue();
 

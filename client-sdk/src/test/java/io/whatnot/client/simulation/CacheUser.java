@@ -7,10 +7,9 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.client.internal.coherence.read.Entry;
-import io.whatnot.client.internal.coherence.write.Announcement;
 import io.whatnot.client.internal.coherence.write.Update;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.client.simulation.StalenessChecker.Loaded;
 import io.whatnot.client.simulation.Tally.Seen;
 import io.whatnot.core.model.CacheKeys;
@@ -230,14 +229,14 @@ final class CacheUser {
                     WriteSet writes = new WriteSet();
                     List<KeyHash> outdated = new ArrayList<>(keys);
                     if (keys.contains(KEYS.get(0))) {
-                        writes.add(pages, CacheKeys.of(PAGE.asKey()));
+                        writes.add(pages.writer, CacheKeys.of(PAGE.asKey()));
                         outdated.add(PAGE);
                         getPagesForAWhile();
                     }
-                    await(writes.add(coherence, asked).invalidate(WAIT), room, outdated, changed, changed);
+                    await(writes.add(coherence.writer, asked).invalidate(WAIT), room, outdated, changed, changed);
                 }
                 case 1 -> commitAndEvict(asked, room, keys, dice);
-                default -> update(coherence.update(asked, room.owner, WAIT), room, keys, dice);
+                default -> update(new Update(coherence.writer, asked, room.owner, WAIT), room, keys, dice);
             }
         });
     }
@@ -251,7 +250,7 @@ final class CacheUser {
     void commitOnly() {
         after(0, () -> {
             hasWritten = true;
-            world.onAnswer(coherence.announce().known(), (nothing, failure) -> {
+            world.onAnswer(coherence.writer.announceChange(), (nothing, failure) -> {
                 if (failure == null && !isStopped) {
                     change(KEYS.subList(0, 1), true);
                 }
@@ -267,7 +266,9 @@ final class CacheUser {
             Attempt room = takeRoom();
             long changed = change(keys, false);
             await(
-                    new WriteSet().add(coherence, CacheInsides.keys(keys)).invalidateUnattended(WAIT),
+                    new WriteSet()
+                            .add(coherence.writer, CacheInsides.keys(keys))
+                            .invalidateUnattended(WAIT),
                     room,
                     keys,
                     changed,
@@ -277,17 +278,22 @@ final class CacheUser {
 
     /** As Spring does: announces the change, commits it, and invalidates later. */
     private void commitAndEvict(CacheKeys asked, Attempt room, List<KeyHash> keys, SplittableRandom dice) {
-        Announcement announced = coherence.announce();
-        world.onAnswer(announced.known(), (nothing, failure) -> {
+        CompletableFuture<Void> announced = coherence.writer.announceChange();
+        world.onAnswer(announced, (nothing, failure) -> {
             if (failure != null || isStopped) {
-                announced.end();
+                coherence.writer.endChange();
                 failed(room, failure);
                 return;
             }
             long changed = change(keys, true);
             after(duration(dice), () -> {
-                await(new WriteSet().add(coherence, asked).invalidateUnattended(WAIT), room, keys, changed, changed);
-                announced.end();
+                await(
+                        new WriteSet().add(coherence.writer, asked).invalidateUnattended(WAIT),
+                        room,
+                        keys,
+                        changed,
+                        changed);
+                coherence.writer.endChange();
             });
         });
     }
@@ -321,7 +327,7 @@ final class CacheUser {
     /** @param hasWaited whether the client was registered when the change began */
     private long change(List<KeyHash> keys, boolean hasWaited) {
         long now = database.now();
-        boolean isKnown = coherence.isRegistered();
+        boolean isKnown = coherence.writer.isRegistered();
         world.violations.require(
                 isKnown || !hasWaited || !world.isQuietSince(world.nanos() - WAIT.toNanos() / 4),
                 "C5 a writer is registered before its change",

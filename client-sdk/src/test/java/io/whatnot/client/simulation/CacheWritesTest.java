@@ -7,12 +7,11 @@ import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.client.internal.coherence.read.Entry;
-import io.whatnot.client.internal.coherence.write.Announcement;
 import io.whatnot.client.internal.coherence.write.Mark;
 import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import io.whatnot.client.internal.coherence.write.Update;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.core.model.CacheKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +49,8 @@ final class CacheWritesTest extends CacheCluster {
         entries.clear();
 
         await(new WriteSet()
-                .add(writer.cache, CacheInsides.keys(keys))
-                .add(writer.cacheAt("/pages"), CacheInsides.keys(keys))
+                .add(writer.cache.writer, CacheInsides.keys(keys))
+                .add(writer.cacheAt("/pages").writer, CacheInsides.keys(keys))
                 .invalidate(WAIT));
         assertThat(before).noneMatch(Entry::isCurrent);
         assertThat(readAll.get()).allMatch(Entry::isCurrent);
@@ -63,10 +62,10 @@ final class CacheWritesTest extends CacheCluster {
         writer.load(KEY);
         entries.clear();
         for (int change = 0; change < 5; change++) {
-            Announcement announced = writer.cache.announce();
-            await(announced.known());
+            CompletableFuture<Void> announced = writer.cache.writer.announceChange();
+            await(announced);
             await(writer.invalidate(KEY));
-            announced.end();
+            writer.cache.writer.endChange();
             pass(1_000);
         }
         assertThat(commands()).isEqualTo(1 + 5);
@@ -112,7 +111,7 @@ final class CacheWritesTest extends CacheCluster {
         WriteSet writes = new WriteSet();
         for (int number = 0; number < 130; number++) {
             loaded.add(stored(reader.cacheAt("/c" + number), KEY));
-            writes.add(writer.cacheAt("/c" + number), CacheKeys.of(KEY.asKey()));
+            writes.add(writer.cacheAt("/c" + number).writer, CacheKeys.of(KEY.asKey()));
         }
         await(writes.invalidate(WAIT));
         IntStream.range(0, 130).forEach(number -> stored(reader.cacheAt("/c" + number), OTHER));
@@ -148,7 +147,7 @@ final class CacheWritesTest extends CacheCluster {
     }
 
     @Test
-    void aLockingWriterMakesASubscriberDropItsStripe() {
+    void aLockingWriterOfRelease06EmptiesTheCache() {
         Entry<String> entry = reader.load(KEY);
         Entry<String> other = reader.load(OTHER);
         LeaseContext lock = stripeLease(writer, lease -> lease.label("writer of a cache"));
@@ -156,7 +155,7 @@ final class CacheWritesTest extends CacheCluster {
         await(lock.releaseAsync());
         reader.load(NEIGHBOUR);
         assertThat(entry.isCurrent()).isFalse();
-        assertThat(other.isCurrent()).isTrue();
+        assertThat(other.isCurrent()).isFalse();
     }
 
     @Test
@@ -223,7 +222,7 @@ final class CacheWritesTest extends CacheCluster {
     void aMarkThatIsRefusedAfterItsNoticeHidesNothing() {
         reader.load(KEY);
         await(reader.shop.lease("/products/coherent-cache/marks").prefix().acquireAsync());
-        MarkedCommit commit = writer.cache.mark(CacheKeys.of(KEY.asKey()), List.of());
+        MarkedCommit commit = MarkedCommit.begin(writer.cache.writer, CacheKeys.of(KEY.asKey()), List.of());
 
         pass(Mark.WAIT.toMillis() + 1_000);
 
@@ -236,7 +235,7 @@ final class CacheWritesTest extends CacheCluster {
         await(writer.invalidate(OTHER));
         reader.load(KEY);
         cluster.log().isolate(leader(), 5_000 * MILLI);
-        writer.cache.mark(CacheKeys.of(KEY.asKey()), List.of());
+        MarkedCommit.begin(writer.cache.writer, CacheKeys.of(KEY.asKey()), List.of());
         until(() -> reader.cache.beginLoad(KEY, null) == null);
         writer.die();
         cluster.log().loseUncommitted();

@@ -119,7 +119,8 @@ final class MarkUser {
         after(0, () -> {
             long beganNanos = world.nanos();
             world.simulation.say(() -> process + " marks " + changed);
-            MarkedCommit commit = coherence.mark(CacheKeys.of(row.asKey()), List.of(groupOf(row)));
+            MarkedCommit commit =
+                    MarkedCommit.begin(coherence.writer, CacheKeys.of(row.asKey()), List.of(groupOf(row)));
             whenHidden(commit.ready(), commit::cancel, () -> {
                 world.markUsers.forEach(user -> changed.forEach(each -> user.read(each, dice)));
                 if (isReported) {
@@ -158,7 +159,8 @@ final class MarkUser {
         after(
                 0,
                 () -> IntStream.range(0, areLarge ? 3 : 200)
-                        .forEach(attempt -> coherence.mark(keys, List.of(groupOf(new KeyHash(9, 0))))));
+                        .forEach(attempt ->
+                                MarkedCommit.begin(coherence.writer, keys, List.of(groupOf(new KeyHash(9, 0))))));
     }
 
     /**
@@ -175,7 +177,7 @@ final class MarkUser {
             world.simulation.say(() -> process + " hides " + rows);
             after(openNanos, () -> isOpen.set(false));
             whenHidden(
-                    coherence.hideWhile(List.of(groupOf(QUIET_ROW)), isOpen::get),
+                    coherence.writer.hideWhile(List.of(groupOf(QUIET_ROW)), isOpen::get),
                     () -> {},
                     () -> after(commitNanos - (world.nanos() - beganNanos), () -> {
                         world.tally.count(Seen.UNATTENDED_COMMITS);

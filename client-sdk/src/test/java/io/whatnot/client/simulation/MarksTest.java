@@ -52,7 +52,7 @@ final class MarksTest extends CacheCluster {
     }
 
     private MarkedCommit mark(Instance by, CacheKeys keys) {
-        MarkedCommit commit = by.cache.mark(keys, groupOf(KEY));
+        MarkedCommit commit = MarkedCommit.begin(by.cache.writer, keys, groupOf(KEY));
         await(commit.ready());
         return commit;
     }
@@ -168,8 +168,8 @@ final class MarksTest extends CacheCluster {
     @Test
     void aGroupIsHiddenWhileItsWriterGoesOnAndForHalfATtlAfterwards() {
         entries.clear();
-        await(writer.cache.hideWhile(groupOf(KEY), goesOn));
-        assertThat(writer.cache.hideWhile(groupOf(KEY), goesOn)).isCompleted();
+        await(writer.cache.writer.hideWhile(groupOf(KEY), goesOn));
+        assertThat(writer.cache.writer.hideWhile(groupOf(KEY), goesOn)).isCompleted();
         assertHiddenFor(135);
         isOpen.set(false);
         assertHiddenFor(30);
@@ -182,7 +182,7 @@ final class MarksTest extends CacheCluster {
 
     @Test
     void aWriterThatEndsWhileItsMarkHasLapsedIsMadeUpFor() {
-        await(writer.cache.hideWhile(groupOf(KEY), goesOn));
+        await(writer.cache.writer.hideWhile(groupOf(KEY), goesOn));
         cluster.names().forEach(node -> cluster.network().cut("writer", node, 100_000 * MILLI));
         pass(70_000);
         Entry<String> old = load(reader, KEY);
@@ -199,7 +199,7 @@ final class MarksTest extends CacheCluster {
 
     @Test
     void aGroupIsMarkedAgainAfterALossOfMemory() {
-        await(writer.cache.hideWhile(groupOf(KEY), goesOn));
+        await(writer.cache.writer.hideWhile(groupOf(KEY), goesOn));
         cluster = cluster.afterLossOfMemory();
         pass(5_000);
         load(reader, OTHER);
@@ -211,11 +211,11 @@ final class MarksTest extends CacheCluster {
     void writersThatHaveEndedDoNotCountTowardsTheLimitAndFurtherOnesAreHiddenForGood() {
         for (int writers = 0; writers < 25_000; writers++) {
             AtomicBoolean open = new AtomicBoolean(true);
-            writer.cache.hideWhile(groupOf(OTHER), open::get);
+            writer.cache.writer.hideWhile(groupOf(OTHER), open::get);
             open.set(false);
         }
-        IntStream.range(0, 10_000).forEach(writers -> writer.cache.hideWhile(groupOf(OTHER), isOpen::get));
-        writer.cache.hideWhile(groupOf(KEY), goesOn);
+        IntStream.range(0, 10_000).forEach(writers -> writer.cache.writer.hideWhile(groupOf(OTHER), isOpen::get));
+        writer.cache.writer.hideWhile(groupOf(KEY), goesOn);
         isOpen.set(false);
         pass(62_000);
 
@@ -237,11 +237,11 @@ final class MarksTest extends CacheCluster {
     @Test
     void aWriterThatIsCutOffReliesOnNoSharedMark() {
         markKey().release();
-        await(writer.cache.hideWhile(groupOf(KEY), () -> false));
+        await(writer.cache.writer.hideWhile(groupOf(KEY), () -> false));
         cluster.names().forEach(node -> cluster.network().cut("writer", node, 20_000 * MILLI));
         pass(12_000);
 
-        assertThatThrownBy(() -> await(writer.cache.hideWhile(groupOf(KEY), () -> false)))
+        assertThatThrownBy(() -> await(writer.cache.writer.hideWhile(groupOf(KEY), () -> false)))
                 .hasMessageContaining("can't reach");
         assertThatThrownBy(() -> markKey()).hasMessageContaining("can't reach");
     }

@@ -9,10 +9,9 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.client.internal.Simulated;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.WriteSet;
-import io.whatnot.client.internal.coherence.write.Announcement;
 import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import io.whatnot.client.internal.coherence.write.Update;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.simulation.SimulatedCluster;
@@ -80,20 +79,20 @@ final class RoundTripsTest {
         }
 
         void evict() {
-            Announcement change = cache.announce();
-            await(change.known());
-            await(new WriteSet().add(cache, KEYS).invalidate(CacheCluster.WAIT));
-            change.end();
+            CompletableFuture<Void> change = cache.writer.announceChange();
+            await(change);
+            await(new WriteSet().add(cache.writer, KEYS).invalidate(CacheCluster.WAIT));
+            cache.writer.endChange();
         }
 
         void commit() {
-            MarkedCommit commit = cache.mark(KEYS, List.of());
+            MarkedCommit commit = MarkedCommit.begin(cache.writer, KEYS, List.of());
             await(commit.ready());
             await(commit.release());
         }
 
         void update() {
-            Update update = cache.update(KEYS, "", CacheCluster.WAIT);
+            Update update = new Update(cache.writer, KEYS, "", CacheCluster.WAIT);
             await(update.ready());
             await(update.finish(true));
         }

@@ -9,6 +9,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The answer to a request. A refusal is a result like any other: all nodes compute the same result. */
 public sealed interface Result {
+    /** The revision in which a command on elements has taken effect, or that a read has seen; otherwise {@link Revision#NONE}. */
+    static Revision revisionOf(Result result) {
+        if (result instanceof Written written) {
+            return written.revision();
+        } else if (result instanceof Done done) {
+            return done.revision();
+        } else if (result instanceof Registered registered) {
+            return registered.revision();
+        } else if (result instanceof Deleted deleted) {
+            return deleted.revision();
+        } else if (result instanceof Transacted transacted) {
+            return transacted.revision();
+        } else if (result instanceof Found found) {
+            return found.revision();
+        }
+        return result instanceof Page page ? page.revision() : Revision.NONE;
+    }
+
     /**
      * The request was refused and has no effect.
      *

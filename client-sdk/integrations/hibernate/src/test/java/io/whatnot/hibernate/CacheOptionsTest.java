@@ -7,11 +7,14 @@ import io.whatnot.hibernate.Model.ProductView;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class CacheOptionsTest extends TwoInstances {
     private static final String PREFIX = "hibernate.cache.whatnot.";
@@ -36,6 +39,22 @@ final class CacheOptionsTest extends TwoInstances {
                 session.doWork(connection -> connection.createStatement().execute("update Product set price = 11")));
 
         until(() -> readersPrice() == 11);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"maximum_size=50, 11", "expire_after_write=never, 10", "regions.products.expire_after_write=1h, 10"})
+    void anOldValueGoesWithinFiveMinutesUnlessTheUserHasSetATime(String setting, int price) {
+        reader = start(readerClient, PREFIX + setting);
+        cached(TwoInstances::price);
+        writer.inTransaction(session ->
+                session.doWork(connection -> connection.createStatement().execute("update Product set price = 11")));
+
+        for (int seconds = 0; seconds < 300; seconds += 5) {
+            assertThat(seconds > 235 || readersPrice() == 10).isTrue();
+            cluster.pass(Duration.ofSeconds(5));
+        }
+
+        assertThat(readersPrice()).isEqualTo(price);
     }
 
     @Test

@@ -38,14 +38,11 @@ record CacheProperties(
         @Nullable Duration replicaLag, // Replicas reads it, because Hibernate's cache needs it without this bean
         @DefaultValue Options defaults,
         @DefaultValue Map<String, Options> caches) {
-    /** For the changes that do not pass the data source. */
-    private static final Duration EXPIRY_WITH_TABLES = Duration.ofMinutes(5);
-
     /**
      * The options of a cache.
      *
      * @param maximumSize The most entries in each process. Default: 10000.
-     * @param expireAfterWrite How long after its load an entry is dropped. Default: never, or 5m with tables.
+     * @param expireAfterWrite How long after its load an entry is dropped. Default: four to five minutes.
      * @param expireAfterAccess How long after its last use an entry is dropped. Default: never.
      * @param readWait How long the first reads wait for the cache to start, so that they can store their values. Default: 50ms.
      * @param writeWait How long an eviction waits for other processes. Default: 1m.
@@ -54,8 +51,8 @@ record CacheProperties(
      * @param groupBy An expression on the key that names its group, such as [0] for the first of several arguments. Default: none.
      * @param storeByCopy Whether values are kept serialized, so that each reader gets a copy. Default: false.
      * @param cacheAside Whether a put after a miss of that key on the same thread stores the value, instead of evicting it. Default: false.
-     * @param tables The tables that the cache's values come from. Each change of them through the DataSource empties the cache, and
-     *     expire-after-write defaults to 5m. Only for single caches. Default: none.
+     * @param tables The tables that the cache's values come from. Each change of them through the DataSource empties the cache.
+     *     Only for single caches. Default: none.
      */
     record Options(
             @Nullable Long maximumSize,
@@ -158,9 +155,6 @@ record CacheProperties(
 
     private void applyTo(String name, CoherentCache.Builder<Object> builder) {
         Options own = caches.get(name);
-        if (own != null && own.tables() != null) {
-            builder.expireAfterWrite(EXPIRY_WITH_TABLES);
-        }
         defaults.applyTo(builder, "whatnot.cache.defaults");
         if (own != null) {
             own.applyTo(builder, "whatnot.cache.caches." + name);

@@ -9,6 +9,7 @@ import io.whatnot.client.internal.coherence.read.KnownWrites;
 import io.whatnot.client.internal.coherence.read.Subscription;
 import io.whatnot.client.internal.coherence.write.CacheWriter;
 import io.whatnot.client.internal.coherence.write.Invalidator;
+import io.whatnot.client.internal.coherence.write.Registration;
 import io.whatnot.client.internal.coherence.write.Writing;
 import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.lease.LeaseKeeper;
@@ -37,21 +38,17 @@ public final class CacheClient {
     }
 
     /** All cache objects of a path share it. */
-    record Cache(Namespace namespace, CachePaths paths, Subscription reader, CacheWriter writer) {}
+    record Cache(Subscription reader, CacheWriter writer) {}
 
     final ClientContext context;
-    final Invalidator invalidator;
     final Generations generations = new Generations();
 
+    private final Invalidator invalidator;
     private final LeaseKeeper leases;
     private final ChangePoller poller;
     private final Writing writing;
     private final Map<CachePaths, Cache> caches = new LinkedHashMap<>();
     private final RestartableTimer nextSweep;
-    private boolean hasLeft;
-
-    /** The first registration that a new cache has waited for in vain, while that is still running. */
-    CompletableFuture<Void> slowRegistration = CompletableFuture.completedFuture(null);
 
     public CacheClient(LeaseKeeper leases, Requests requests, ClusterView view) {
         SessionKeeper sessions = leases.sessions();
@@ -69,11 +66,9 @@ public final class CacheClient {
         Cache cache = caches.computeIfAbsent(
                 paths,
                 same -> new Cache(
-                        namespace,
-                        paths,
                         new Subscription(namespace, paths, leases, poller),
-                        new CacheWriter(writing, invalidator, paths)));
-        if (hasLeft) {
+                        new CacheWriter(writing, invalidator, namespace, paths)));
+        if (writing.hasLeft) {
             cache.reader.stopRetrying();
         } else {
             nextSweep.startIfStopped(SWEEP_MILLIS);
@@ -81,10 +76,10 @@ public final class CacheClient {
         return cache;
     }
 
-    private void drop(Map<CachePaths, CacheKeys> written) {
+    private void drop(Map<Registration, CacheKeys> written) {
         Map<KnownWrites, CacheKeys> known = new HashMap<>();
-        written.forEach((paths, keys) -> {
-            Cache cache = caches.get(paths);
+        written.forEach((writer, keys) -> {
+            Cache cache = caches.get(writer.cache);
             if (cache != null) {
                 known.put(cache.reader.writes(), keys);
             }
@@ -98,7 +93,7 @@ public final class CacheClient {
                 cache.writer.registration.stay(false);
                 if (cache.writer.isIdle() && !cache.reader.isAcquiring()) {
                     cache.reader.close();
-                    caches.remove(cache.paths);
+                    caches.remove(cache.writer.registration.cache);
                 }
             }
         }
@@ -110,8 +105,7 @@ public final class CacheClient {
     /** Withdraws the registrations of the caches that have no running change, before the session closes. Takes the lock. Never fails. */
     public CompletableFuture<Void> leave() {
         return context.lock().get(() -> {
-            hasLeft = true;
-            writing.leave();
+            writing.hasLeft = true;
             nextSweep.stop();
             invalidator.stop();
             caches.values().forEach(cache -> cache.reader.stopRetrying());

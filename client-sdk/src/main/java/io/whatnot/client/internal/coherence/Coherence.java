@@ -1,22 +1,14 @@
 package io.whatnot.client.internal.coherence;
 
 import io.whatnot.client.Namespace;
-import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.read.Subscription;
 import io.whatnot.client.internal.coherence.read.WriteTimes;
-import io.whatnot.client.internal.coherence.write.Announcement;
 import io.whatnot.client.internal.coherence.write.CacheWriter;
-import io.whatnot.client.internal.coherence.write.Mark;
-import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import io.whatnot.client.internal.coherence.write.Registration;
-import io.whatnot.client.internal.coherence.write.Update;
-import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +17,17 @@ import org.jspecify.annotations.Nullable;
  * client ends its subscription.
  *
  * <p>To read, serve a stored {@link Entry} if it is current. Otherwise {@link #subscribe}, {@link #beginLoad}, load, and store the
- * filled entry, if you got one. To write, use a {@link WriteSet}, {@link #update} or {@link #mark}.
+ * filled entry, if you got one. To write, use the {@link #writer}.
  */
 public final class Coherence {
-    final CacheClient client;
-    final CacheClient.Cache cache;
+    public final CacheWriter writer;
+    final Subscription reader;
     private final WriteTimes times;
     private final long droppedBefore;
 
-    private Coherence(CacheClient client, CacheClient.Cache cache, WriteTimes times) {
-        this.client = client;
-        this.cache = cache;
+    private Coherence(CacheClient.Cache cache, WriteTimes times) {
+        this.writer = cache.writer();
+        this.reader = cache.reader();
         this.times = times;
         this.droppedBefore = times.droppedStripes();
     }
@@ -62,15 +54,13 @@ public final class Coherence {
         CacheClient client = owner.caches();
         return client.context.lock().get(() -> {
             CacheClient.Cache cache = client.at(inner, paths);
-            return new Coherence(client, cache, cache.reader().open(entriesMax, readerTimeout.toMillis(), clockNanos));
+            return new Coherence(cache, cache.reader().open(entriesMax, readerTimeout.toMillis(), clockNanos));
         });
     }
 
-    // ---- reading
-
     /** Subscribes in the background, unless the client has. The future completes when the very first attempt has ended, and never fails. */
     public CompletableFuture<Void> subscribe() {
-        return cache.reader().want();
+        return reader.want();
     }
 
     /**
@@ -84,12 +74,12 @@ public final class Coherence {
 
     /** The same for the item of a key or a group. */
     public <V extends @Nullable Object> @Nullable Entry<V> beginLoad(long key, long @Nullable [] groups) {
-        return cache.reader().beginLoad(times, key, groups);
+        return reader.beginLoad(times, key, groups);
     }
 
     /** Whether the cache hears from the cluster. */
     public boolean mayServe() {
-        return cache.reader().mayServe();
+        return reader.mayServe();
     }
 
     /** How often all entries of a stripe were dropped together. */
@@ -97,97 +87,8 @@ public final class Coherence {
         return times.droppedStripes() - droppedBefore;
     }
 
-    // ---- writing
-
-    private <T> T write(Function<CacheWriter, T> step) {
-        return client.context.lock().get(() -> step.apply(cache.writer()));
-    }
-
-    /** Begins a change of the data, which must be ended. Nothing is locked meanwhile. */
-    public Announcement announce() {
-        return write(CacheWriter::announce);
-    }
-
-    /** Keeps the client registered, for changes that it does not announce, until the cache is garbage. */
-    public void stayRegistered() {
-        Registration registration = cache.writer().registration;
-        if (!registration.stays()) {
-            client.context.lock().run(() -> registration.stay(true));
-        }
-    }
-
-    /**
-     * The same, and registers it now. The future never fails. It completes after this time at the latest, and at once while an
-     * earlier registration of the client is still running after such a wait.
-     */
-    public CompletableFuture<Void> register(Duration patience) {
-        return write(writer -> {
-            writer.registration.stay(true);
-            CompletableFuture<Void> registered = writer.registration.ensure();
-            CompletableFuture<Void> waited = new CompletableFuture<>();
-            if (!client.slowRegistration.isDone()) {
-                waited.complete(null);
-                return waited;
-            }
-            RestartableTimer timer = client.context.timer(() -> {
-                client.slowRegistration = registered;
-                client.context.lock().later(() -> waited.complete(null));
-            });
-            timer.start(patience.toMillis());
-            registered.whenComplete((nothing, failure) -> {
-                client.context.lock().run(timer::stop);
-                waited.complete(null);
-            });
-            return waited;
-        });
-    }
-
-    /** Whether the readers would drop the cache if this process died now. */
-    public boolean isRegistered() {
-        return write(writer -> writer.registration.isConfirmed());
-    }
-
-    /**
-     * Begins an update of some keys, at least one.
-     *
-     * @param owner that of the lease. An update inside another must have the same, or it may wait for the outer one
-     * @param wait for readers and other writers
-     */
-    public Update update(CacheKeys keys, String owner, Duration wait) {
-        return new Update(cache.writer(), cache.namespace(), keys, owner, wait);
-    }
-
-    /** Whether the client's own instance has yet to get its cluster. That can take longer than a mark lasts. */
-    public boolean awaitsStart() {
-        return client.context.start().isAwaited();
-    }
-
-    /**
-     * Begins to mark the keys and groups of a commit, at least one.
-     *
-     * @param groups groups that cover all the keys. They are marked instead if this client has too many marks
-     */
-    public MarkedCommit mark(CacheKeys keys, Collection<Long> groups) {
-        return write(writer -> writer.mark(keys, groups, Mark.WAIT, false));
-    }
-
-    /**
-     * Marks groups until half a {@linkplain Mark#TTL ttl} after their writer has ended, for changes whose commit nobody reports. The future
-     * completes when no process serves or stores their keys. It does so where no user's code may run. If it fails, the client keeps trying.
-     *
-     * @param goesOn the same object for all changes of a writer. Any thread may ask it under the client lock, so it must be quick
-     */
-    public CompletableFuture<Void> hideWhile(Collection<Long> groups, BooleanSupplier goesOn) {
-        return write(writer -> writer.hideWhile(groups, goesOn));
-    }
-
-    /** The same for the keys of a change that has failed, but may still be committed. */
-    public CompletableFuture<Void> hideUnknown(CacheKeys keys) {
-        return write(writer -> writer.hideUnknown(keys));
-    }
-
     @Override
     public String toString() {
-        return cache.paths().toString();
+        return writer.registration.cache.toString();
     }
 }

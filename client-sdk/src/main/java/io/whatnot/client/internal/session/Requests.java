@@ -17,7 +17,6 @@ import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
-import io.whatnot.core.model.Revision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -116,23 +115,6 @@ public final class Requests {
         return Deadlines.at(context.requestDeadline());
     }
 
-    public static Revision revisionOf(Result result) {
-        if (result instanceof Result.Written written) {
-            return written.revision();
-        } else if (result instanceof Result.Done done) {
-            return done.revision();
-        } else if (result instanceof Result.Registered registered) {
-            return registered.revision();
-        } else if (result instanceof Result.Deleted deleted) {
-            return deleted.revision();
-        } else if (result instanceof Result.Transacted transacted) {
-            return transacted.revision();
-        } else if (result instanceof Result.Found found) {
-            return found.revision();
-        }
-        return result instanceof Result.Page page ? page.revision() : Revision.NONE;
-    }
-
     private final class Waiter<R extends Result> implements CallHandler {
         private final Class<R> type;
         private final CompletableFuture<R> result = new CompletableFuture<>();
@@ -143,7 +125,7 @@ public final class Requests {
 
         @Override
         public void answered(Answered answer) {
-            seen = Math.max(seen, revisionOf(answer.result()).value());
+            seen = Math.max(seen, Result.revisionOf(answer.result()).value());
             if (type.isInstance(answer.result())) {
                 context.lock().later(() -> result.complete(type.cast(answer.result())));
             } else if (answer.result() instanceof Refused refused) {

@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.coherence;
 
+import io.whatnot.client.Namespace;
 import io.whatnot.client.internal.coherence.read.KnownWrites;
 import io.whatnot.client.internal.coherence.read.ReaderInsides;
 import io.whatnot.core.model.CacheKeys;
@@ -16,18 +17,18 @@ public final class CacheInsides {
 
     /** Does what the garbage collector does when the application has forgotten the cache. */
     public static void forget(Coherence cache) {
-        ReaderInsides.forget(cache.cache.reader().writes());
+        ReaderInsides.forget(cache.reader.writes());
     }
 
     /** Records a key in one cache, and runs out of memory before the next cache of the same step. */
-    public static void runOutOfMemoryBetween(Coherence first, Coherence second, KeyHash key) {
+    public static void runOutOfMemoryBetween(Namespace namespace, Coherence first, Coherence second, KeyHash key) {
         Map<KnownWrites, CacheKeys> written = new LinkedHashMap<>();
-        written.put(first.cache.reader().writes(), CacheKeys.of(key.asKey()));
-        written.put(second.cache.reader().writes(), CacheKeys.of(key.asKey()));
+        written.put(first.reader.writes(), CacheKeys.of(key.asKey()));
+        written.put(second.reader.writes(), CacheKeys.of(key.asKey()));
         Map<KnownWrites, CacheKeys> updating = new AbstractMap<>() {
             @Override
             public @Nullable CacheKeys get(Object cache) {
-                if (cache.equals(second.cache.reader().writes())) {
+                if (cache.equals(second.reader.writes())) {
                     throw new OutOfMemoryError("planted");
                 }
                 return null;
@@ -38,7 +39,7 @@ public final class CacheInsides {
                 return Set.of();
             }
         };
-        CacheClient client = first.client;
+        CacheClient client = ((CacheClient.Owner) namespace).caches();
         client.context.lock().run(() -> client.generations.drop(written, updating));
     }
 

@@ -78,7 +78,7 @@ public final class CacheHub {
         }
         Notice notice = new Notice(changes.stream().map(CacheWrite::of).toList());
         proposal.accept(answer -> {
-            notice.revision = CacheWrite.revisionOf(answer.result());
+            notice.revision = Result.revisionOf(answer.result()).value();
             run(() -> answerAfterReaders(notice, answer, sink), () -> sink.answer(answer));
         });
         run(() -> announce(request.session(), notice), () -> {});

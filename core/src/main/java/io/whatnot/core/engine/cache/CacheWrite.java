@@ -5,7 +5,6 @@ import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
-import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.Value;
 import java.util.ArrayList;
@@ -55,17 +54,5 @@ public record CacheWrite(CachePaths cache, @Nullable AbsolutePath mark, CacheKey
                 Objects.requireNonNull(CachePaths.around(change.namespace(), path)),
                 isMark(path) ? path : null,
                 CacheKeys.decode(value.buffer()));
-    }
-
-    /** The revision in which such a command has taken effect; 0 if it was refused. */
-    public static long revisionOf(Result result) {
-        if (result instanceof Result.Written written) {
-            return written.revision().value();
-        } else if (result instanceof Result.Deleted deleted) {
-            return deleted.revision().value();
-        }
-        return result instanceof Result.Transacted transacted
-                ? transacted.revision().value()
-                : 0;
     }
 }

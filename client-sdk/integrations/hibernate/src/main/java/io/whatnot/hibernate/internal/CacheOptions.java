@@ -149,6 +149,10 @@ public final class CacheOptions {
         return sizes.getOrDefault(region, sizes.getOrDefault(ALL_REGIONS, 10_000L));
     }
 
+    boolean hasOwnExpiry(String region) {
+        return expiries.containsKey(region) || expiries.containsKey(ALL_REGIONS);
+    }
+
     Caffeine<Object, Object> storeOf(String region) {
         Caffeine<Object, Object> store = Caffeine.newBuilder().maximumSize(sizeOf(region));
         Duration expiry = expiries.getOrDefault(region, expiries.getOrDefault(ALL_REGIONS, NEVER));

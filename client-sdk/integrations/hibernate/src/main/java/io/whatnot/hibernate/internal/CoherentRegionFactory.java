@@ -156,7 +156,12 @@ public final class CoherentRegionFactory implements RegionFactory {
 
     private LocalRegion.Settings settingsOf(String region) {
         return new LocalRegion.Settings(
-                region, options().sizeOf(region), options().storeOf(region), this::services, this);
+                region,
+                options().sizeOf(region),
+                options().storeOf(region),
+                options().hasOwnExpiry(region),
+                this::services,
+                this);
     }
 
     private <R extends LocalRegion> R added(R region) {

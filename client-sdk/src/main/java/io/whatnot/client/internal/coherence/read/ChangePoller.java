@@ -80,9 +80,8 @@ public final class ChangePoller {
         this.waitMillis = Math.min(WAIT_MILLIS_MAX, sessions.context().options().sessionTtlMillis() / 4);
     }
 
-    /** Whether all writers still wait for a reader with this time-out. Needs no lock. */
-    boolean isRecent(long timeoutNanos) {
-        long now = sessions.leaseNanos();
+    /** Whether all writers still wait for a reader with this time-out, by the lease clock. Needs no lock. */
+    boolean isRecent(long now, long timeoutNanos) {
         return now - answeredNanos < timeoutNanos && now - sessionEndNanos < 0;
     }
 
@@ -100,10 +99,6 @@ public final class ChangePoller {
         if (subscription != null) {
             subscription.suspendAt(revision);
         }
-        stopIfIdle();
-    }
-
-    private void stopIfIdle() {
         if (isEmpty()) {
             stop();
         }

@@ -1,5 +1,7 @@
 package io.whatnot.client.internal.coherence.read;
 
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * of its groups is written. So it may be stored at any time, but served only if it {@linkplain #isCurrent is current}.
  */
 public final class Entry<V extends @Nullable Object> {
+    private static final long LIFE_NANOS_MIN = TimeUnit.MINUTES.toNanos(4);
+    private static final long LIFE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+
     private final WriteTimes times;
     private final long key;
     private final long @Nullable [] groups;
@@ -16,6 +21,9 @@ public final class Entry<V extends @Nullable Object> {
 
     @SuppressWarnings("NullAway.Init") // filled after the load
     private V value;
+
+    private boolean expires;
+    private long expiresNanos;
 
     Entry(WriteTimes times, long key, long @Nullable [] groups, long generation) {
         this.times = times;
@@ -30,16 +38,29 @@ public final class Entry<V extends @Nullable Object> {
         return this;
     }
 
+    /**
+     * Bounds the harm of a change that nobody reports, if the user has set no expiry. Call it before you store the entry. The time is
+     * random, so that entries that were loaded together don't expire together. Unlike Caffeine's expiry, it costs a hit no look at a clock.
+     */
+    public void expireByDefault() {
+        long now = times.leaseNanos.getAsLong();
+        expiresNanos = now + new SplittableRandom(now ^ key).nextLong(LIFE_NANOS_MIN, LIFE_NANOS_MAX);
+        expires = true;
+    }
+
     public V value() {
         return value;
     }
 
     /**
-     * Whether the client can prove that no write of the key has returned since the load began. Takes no lock. It can become true
+     * Whether the client can prove that no write of the key has returned since the load began, and it has not expired. Takes no lock. It can become true
      * again when the client has caught up.
      */
     public boolean isCurrent() {
-        return times.mayServe.getAsBoolean() && !isOutdated(); // in this order: the right to serve comes after the keys
+        long now = times.leaseNanos.getAsLong();
+        return (!expires || now - expiresNanos < 0)
+                && times.mayServeAt.test(now)
+                && !isOutdated(); // in this order: the right to serve comes after the keys
     }
 
     /** Whether it is certain that the entry will never be current again. */
@@ -59,7 +80,6 @@ public final class Entry<V extends @Nullable Object> {
     public boolean isUnwrittenSince(long nanos) {
         return isCurrent()
                 && (times.latest().isBefore(nanos)
-                        || (times.lastWrite(key, groups).isBefore(nanos)
-                                && times.lastUpdate(key).isBefore(nanos)));
+                        || times.lastWrite(key, groups).isBefore(nanos));
     }
 }

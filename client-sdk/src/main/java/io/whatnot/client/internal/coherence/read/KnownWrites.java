@@ -3,21 +3,12 @@ package io.whatnot.client.internal.coherence.read;
 import io.whatnot.core.model.CacheKeys;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a client knows of the writes of one cache. It changes under the client lock, and any thread may read it. */
 public final class KnownWrites {
-    private static final BitSet NO_STRIPES = new BitSet();
-    private static final Predicate<CacheKeys.Kind> WHOLE_STRIPES =
-            kind -> kind == CacheKeys.Kind.STRIPE || kind == CacheKeys.Kind.ALL;
-
     /** Only cache objects and their entries keep it. Caches have no end, so the application may simply forget one. */
     WeakReference<WriteTimes> times = new WeakReference<>(null);
-
-    /** It is only replaced. */
-    private volatile BitSet markedStripes = NO_STRIPES;
 
     private volatile Marked marked = new Marked(CacheKeys.NONE);
 
@@ -41,14 +32,10 @@ public final class KnownWrites {
     }
 
     boolean isMarked(long key, long @Nullable [] groups) {
-        BitSet stripes = markedStripes;
-        if (!stripes.isEmpty()
-                && (CacheKeys.kindOf(key) == CacheKeys.Kind.ALL || stripes.get(CacheKeys.stripeOf(key)))) {
-            return true;
-        }
         Marked now = marked;
         return now.items.size() > 0
                 && (CacheKeys.kindOf(key) == CacheKeys.Kind.ALL
+                        || now.items.equals(CacheKeys.ALL)
                         || now.items.contains(key)
                         || (groups == null
                                 ? now.hasGroups
@@ -56,7 +43,7 @@ public final class KnownWrites {
     }
 
     /**
-     * Records writes for the client's next generation. Returns null if nobody reads the cache. It ignores the standing mark.
+     * Records writes for the client's next generation. Returns null if nobody reads the cache.
      *
      * @param nowMarked null if that has not changed
      */
@@ -64,17 +51,20 @@ public final class KnownWrites {
     WriteTimes record(long generation, CacheKeys written, @Nullable CacheKeys nowMarked) {
         WriteTimes shared = times.get();
         if (shared != null) {
-            CacheKeys keys = written.without(CacheKeys.STANDING);
             // What was marked until now may have changed at any time.
-            shared.record(generation, marked.items.size() == 0 ? keys : keys.and(marked.items), markedStripes);
+            shared.record(
+                    generation,
+                    marked.items.size() == 0 ? plain(written) : plain(written).and(marked.items));
         }
         if (nowMarked != null) {
-            CacheKeys items = nowMarked.without(CacheKeys.STANDING);
-            CacheKeys stripes = items.only(WHOLE_STRIPES);
-            // In this order, a load finds a marked key in one of the two, also when the list stops standing for all.
-            marked = new Marked(items.only(WHOLE_STRIPES.negate()));
-            markedStripes = stripes.size() == 0 ? NO_STRIPES : stripes.stripes();
+            marked = new Marked(plain(nowMarked));
         }
         return shared;
+    }
+
+    /** Only writers of 0.6 name stripes. Their standing mark means nothing, and any other stripe counts as all keys. */
+    private static CacheKeys plain(CacheKeys keys) {
+        CacheKeys rest = keys.without(CacheKeys.STANDING);
+        return rest.has(CacheKeys.Kind.STRIPE) ? CacheKeys.ALL : rest;
     }
 }

@@ -2,7 +2,6 @@ package io.whatnot.client.internal.coherence.read;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest;
-import io.whatnot.client.LeaseStamp;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.internal.base.Backoff;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * meanwhile. Guarded by the client lock.
  */
 public final class Subscription implements ChangePoller.Subscriber {
-    private static final LeaseStamp NO_RIGHT = () -> false;
+    private static final LongPredicate NO_RIGHT = nanos -> false;
     private static final Backoff PAUSES = new Backoff(20, 5_000);
     private static final Backoff PAUSES_IN_OUTAGE = new Backoff(20, 200);
 
@@ -60,7 +60,7 @@ public final class Subscription implements ChangePoller.Subscriber {
     private final Problems.Entry health;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private volatile State state = State.IDLE;
-    private volatile LeaseStamp right = NO_RIGHT;
+    private volatile LongPredicate right = NO_RIGHT;
     private @Nullable KeptLease lease;
 
     /** The shortest that a cache object has asked for. It never grows, so it is at most that of the lease's label. */
@@ -85,7 +85,7 @@ public final class Subscription implements ChangePoller.Subscriber {
     public WriteTimes open(long entriesMax, long readerTimeoutMillis, LongSupplier clockNanos) {
         WriteTimes shared = writes.times.get();
         if (shared == null) {
-            shared = new WriteTimes(this::mayServe, clockNanos);
+            shared = new WriteTimes(this::mayServeAt, leases.sessions()::leaseNanos, clockNanos);
             writes.times = new WeakReference<>(shared);
         }
         shared.growFor(entriesMax);
@@ -99,8 +99,8 @@ public final class Subscription implements ChangePoller.Subscriber {
         if (!mayServe()) {
             return null;
         }
-        long generation =
-                poller.generations.current(); // first, because a mark is known before the generation of its keys begins
+        // First, because a mark is known before the generation of its keys begins.
+        long generation = poller.generations.current();
         if (writes.isMarked(key, groups)) {
             return null;
         }
@@ -108,10 +108,15 @@ public final class Subscription implements ChangePoller.Subscriber {
         return new Entry<>(times, key, groups, generation);
     }
 
-    /** Needs no lock. The second look is for a thread that has stalled, while other caches have got later answers. */
+    /** Needs no lock. */
     public boolean mayServe() {
-        LeaseStamp now = right;
-        return now.isValid() && now.equals(right);
+        return mayServeAt(leases.sessions().leaseNanos());
+    }
+
+    /** The second look is for a thread that has stalled, while other caches have got later answers. */
+    private boolean mayServeAt(long nanos) {
+        LongPredicate now = right;
+        return now.test(nanos) && now.equals(right);
     }
 
     /** See {@code Coherence.subscribe}. Needs no lock. */
@@ -189,9 +194,9 @@ public final class Subscription implements ChangePoller.Subscriber {
         KeptLease kept = Objects.requireNonNull(lease);
         long timeoutNanos = (long) (TimeUnit.MILLISECONDS.toNanos(timeoutMillis)
                 * (1 - context.options().drift()));
-        right = () -> {
+        right = nanos -> {
             kept.touch();
-            return poller.isRecent(timeoutNanos);
+            return poller.isRecent(nanos, timeoutNanos);
         };
         failures = 0;
         hasWarned = false;

@@ -1,11 +1,10 @@
 package io.whatnot.client.internal.coherence.read;
 
 import io.whatnot.core.model.CacheKeys;
-import java.util.BitSet;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -60,25 +59,15 @@ public final class WriteTimes {
         }
     }
 
-    /** Exists from the first write of one of its keys. */
-    private static final class Stripe {
-        final AtomicReferenceArray<@Nullable Slot> slots;
-        volatile Moment cleared = Moment.NEVER;
-        volatile Moment updated = Moment.NEVER;
+    /** Whether the client may serve at a time of the lease clock. */
+    final LongPredicate mayServeAt;
 
-        Stripe(int slots) {
-            this.slots = new AtomicReferenceArray<>(slots);
-        }
-
-        int indexOf(long item) {
-            return (int) item & (slots.length() - 1);
-        }
-    }
-
-    final BooleanSupplier mayServe;
+    final LongSupplier leaseNanos;
     private final LongSupplier clockNanos;
-    /** Groups have the second half, so that no write of a key drops a whole group. */
-    private final AtomicReferenceArray<@Nullable Stripe> stripes = new AtomicReferenceArray<>(2 * CacheKeys.STRIPES);
+
+    /** A stripe has slots from its first write. Groups have the second half, so that no write of a key drops a whole group. */
+    private final AtomicReferenceArray<@Nullable AtomicReferenceArray<@Nullable Slot>> stripes =
+            new AtomicReferenceArray<>(2 * CacheKeys.STRIPES);
 
     /** Only for {@link #droppedStripes}, so it needs no synchronization. */
     private final boolean[] hasEntries = new boolean[CacheKeys.STRIPES];
@@ -91,8 +80,9 @@ public final class WriteTimes {
     private volatile Moment latest = cleared;
     private volatile long latestGeneration;
 
-    WriteTimes(BooleanSupplier mayServe, LongSupplier clockNanos) {
-        this.mayServe = mayServe;
+    WriteTimes(LongPredicate mayServeAt, LongSupplier leaseNanos, LongSupplier clockNanos) {
+        this.mayServeAt = mayServeAt;
+        this.leaseNanos = leaseNanos;
         this.clockNanos = clockNanos;
         published();
     }
@@ -134,18 +124,9 @@ public final class WriteTimes {
         if (CacheKeys.kindOf(item) == CacheKeys.Kind.GROUPING) { // a group by other rules may have any key
             return groupings.lastOtherThan(item);
         }
-        Stripe stripe = stripes.get(placeOf(item));
-        if (stripe == null) {
-            return Moment.NEVER;
-        }
-        Slot slot = stripe.slots.get(stripe.indexOf(item));
-        return slot == null ? stripe.cleared : stripe.cleared.orLater(slot.item == item ? slot.written : slot.ofOthers);
-    }
-
-    /** The end of the latest update in the key's stripe. Its change may have come long after its keys. */
-    Moment lastUpdate(long key) {
-        Stripe stripe = stripes.get(CacheKeys.stripeOf(key));
-        return stripe == null ? Moment.NEVER : stripe.updated;
+        AtomicReferenceArray<@Nullable Slot> slots = stripes.get(placeOf(item));
+        Slot slot = slots == null ? null : slots.get((int) item & (slots.length() - 1));
+        return slot == null ? Moment.NEVER : slot.item == item ? slot.written : slot.ofOthers;
     }
 
     void loadBegins(long key) {
@@ -158,61 +139,44 @@ public final class WriteTimes {
 
     // ---- changing
 
-    /**
-     * Outdates all entries of the keys whose loads have begun, or will begin, in an earlier generation. Call it once for each.
-     *
-     * @param updated the stripes in which an update has run until now
-     */
-    void record(long generation, CacheKeys written, BitSet updated) {
+    /** Outdates all entries of the keys whose loads have begun, or will begin, in an earlier generation. Call it once for each. */
+    void record(long generation, CacheKeys written) {
         Moment now = new Moment(generation);
         for (int i = 0; i < written.size(); i++) {
             record(written.get(i), now);
-        }
-        for (int stripe = updated.nextSetBit(0); stripe >= 0; stripe = updated.nextSetBit(stripe + 1)) {
-            stripe(stripe).updated = now;
         }
         latest = now;
         latestGeneration = generation;
     }
 
     private void record(long item, Moment now) {
-        int number = placeOf(item);
         switch (CacheKeys.kindOf(item)) {
-            case ALL -> {
+            case ALL, STRIPE -> {
                 cleared = now;
                 IntStream.range(0, CacheKeys.STRIPES).forEach(this::countDrop);
             }
-            case STRIPE -> {
-                stripe(number).cleared = now;
-                countDrop(number);
-            }
             case GROUP -> {
                 anyGroup = now;
-                put(stripe(number), item, now);
+                put(item, now);
             }
             case GROUPING -> groupings = groupings.then(item, now);
-            case KEY -> put(stripe(number), item, now);
+            case KEY -> put(item, now);
         }
     }
 
-    private static void put(Stripe stripe, long item, Moment now) {
-        int index = stripe.indexOf(item);
-        stripe.slots.set(
-                index,
-                Objects.requireNonNullElse(stripe.slots.get(index), Slot.EMPTY).then(item, now));
+    private void put(long item, Moment now) {
+        AtomicReferenceArray<@Nullable Slot> slots = stripes.get(placeOf(item));
+        if (slots == null) {
+            slots = new AtomicReferenceArray<>(slotsPerStripe);
+            stripes.set(placeOf(item), slots);
+        }
+        int index = (int) item & (slots.length() - 1);
+        slots.set(
+                index, Objects.requireNonNullElse(slots.get(index), Slot.EMPTY).then(item, now));
     }
 
     private static int placeOf(long item) {
         return CacheKeys.stripeOf(item) + (CacheKeys.kindOf(item) == CacheKeys.Kind.GROUP ? CacheKeys.STRIPES : 0);
-    }
-
-    private Stripe stripe(int number) {
-        Stripe stripe = stripes.get(number);
-        if (stripe == null) {
-            stripe = new Stripe(slotsPerStripe);
-            stripes.set(number, stripe);
-        }
-        return stripe;
     }
 
     private void countDrop(int stripe) {

@@ -12,7 +12,6 @@ import io.whatnot.client.internal.connection.CallHandler.Answered;
 import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.session.CacheCall;
 import io.whatnot.client.internal.session.ClientSession;
-import io.whatnot.client.internal.session.Requests;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
@@ -48,9 +47,7 @@ final class Broadcast {
         default void notWritten(WhatnotException why) {}
     }
 
-    /** Completes when no process serves the keys. It does so where no user's code may run. */
-    final CompletableFuture<Void> done = new CompletableFuture<>();
-
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final Writing client;
     private final ClientContext context;
     private final Write write;
@@ -74,8 +71,10 @@ final class Broadcast {
         return attempts == 1;
     }
 
-    void send() {
+    /** Completes when no process serves the keys. It does so where no user's code may run. */
+    CompletableFuture<Void> send() {
         client.requests.send(write.command(isShort), deadlines(), CallHandler.of(this::answered, this::notWritten));
+        return done;
     }
 
     private long endNanos() {
@@ -104,7 +103,7 @@ final class Broadcast {
         if (answer.readersHaveIt()) {
             end(null);
         } else if (!isOver) {
-            awaitReaders(Requests.revisionOf(answer.result()).value(), 0);
+            awaitReaders(Result.revisionOf(answer.result()).value(), 0);
         }
     }
 

@@ -2,7 +2,6 @@ package io.whatnot.client.internal.coherence.write;
 
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.session.Requests;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
@@ -59,7 +58,7 @@ public class Mark implements Broadcast.Write {
     /** @param wait for the readers; more than {@link #WAIT} counts as that */
     final Mark put(Duration wait) {
         broadcast = new Broadcast(client, this, wait.compareTo(WAIT) < 0 ? wait : WAIT);
-        broadcast.done.whenComplete((nothing, failure) -> {
+        broadcast.send().whenComplete((nothing, failure) -> {
             if (failure != null) {
                 ready.completeExceptionally(failure);
             } else if (client.context.lock().get(() -> holdsFor(Duration.ZERO))) {
@@ -71,7 +70,6 @@ public class Mark implements Broadcast.Write {
                         "this process has lost its cluster while it marked keys of " + cache));
             }
         });
-        broadcast.send();
         return this;
     }
 
@@ -89,7 +87,7 @@ public class Mark implements Broadcast.Write {
 
     @Override
     public void written(Result result) {
-        putAt = Requests.revisionOf(result);
+        putAt = Result.revisionOf(result);
         putInCluster = client.clusterNumber;
     }
 

@@ -14,10 +14,10 @@ import io.whatnot.core.model.Result;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -50,10 +50,8 @@ final class OwnMarks {
     private final Deque<Element> ended = new ArrayDeque<>();
 
     private final RestartableTimer nextDeletion;
-
-    /** Null unless some marks are abandoned. */
-    private @Nullable Retries cleanUp;
-
+    private final Retries cleanUp;
+    private boolean isCleaningUp;
     private long warnedNanos;
 
     OwnMarks(Writing client, CachePaths cache) {
@@ -61,6 +59,7 @@ final class OwnMarks {
         this.cache = cache;
         this.context = client.context;
         this.nextDeletion = context.timer(this::deleteEnded);
+        this.cleanUp = client.retries(OwnMarks.class, "the deletion of marks in " + cache, this::deleteAbandoned);
         this.warnedNanos = context.nanoTime() - Mark.TTL.toNanos();
     }
 
@@ -86,7 +85,7 @@ final class OwnMarks {
     }
 
     private CompletableFuture<Void> deleteEnded() {
-        List<CompletableFuture<Deletion>> deletions = new ArrayList<>();
+        List<CompletableFuture<Boolean>> deletions = new ArrayList<>();
         for (Element element = ended.poll(); element != null; element = ended.poll()) {
             element.delete(element::gone);
             deletions.add(element.end);
@@ -115,24 +114,21 @@ final class OwnMarks {
     /** One deletion at a time, so that an outage does not pile them up. */
     private void deleteAbandoned() {
         forgetExpired();
-        List<Element> abandoned =
-                existing.stream().filter(element -> element.failure != null).toList();
-        if (abandoned.isEmpty()) {
-            Objects.requireNonNull(cleanUp).succeeded();
-            cleanUp = null;
-            return;
+        Element next = existing.stream()
+                .filter(element -> element.failure != null)
+                .max(Comparator.comparing(Element::isToBeDeletedAgain))
+                .orElse(null);
+        if (next == null) {
+            isCleaningUp = false;
+            cleanUp.succeeded();
+        } else if (next.isToBeDeletedAgain()) {
+            next.delete(wasMissing -> goOnAfter(next));
+        } else {
+            goOnAfter(next);
         }
-        abandoned.stream()
-                .filter(Element::isToBeDeletedAgain)
-                .findFirst()
-                .ifPresentOrElse(
-                        element -> element.delete(outcome -> goOnAfter(element)), () -> goOnAfter(abandoned.get(0)));
     }
 
     private void goOnAfter(Element element) {
-        if (cleanUp == null) {
-            return;
-        }
         if (element.failure == null) {
             cleanUp.after(0);
         } else {
@@ -141,29 +137,19 @@ final class OwnMarks {
     }
 
     boolean isIdle() {
-        return cleanUp == null && ended.isEmpty();
+        return !isCleaningUp && ended.isEmpty();
     }
 
     /** The client is closing. Completes when the marks that no commit needs are deleted, or that has failed. */
     CompletableFuture<Void> leave() {
-        if (cleanUp != null) {
-            cleanUp.stop();
-            cleanUp = null;
-        }
+        cleanUp.stop();
         existing.stream().filter(element -> element.awaitsLease).toList().forEach(Element::withdraw);
         return deleteEnded();
     }
 
-    /** What a deletion has found. */
-    enum Deletion {
-        DELETED,
-        MISSING,
-        FAILED
-    }
-
     /** The mark of one commit. */
     final class Element extends Mark {
-        private final CompletableFuture<Deletion> end = new CompletableFuture<>();
+        private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
         /** The ended mark at the same path, until the outcome of this put is known. */
         private @Nullable Element replaced;
@@ -197,11 +183,11 @@ final class OwnMarks {
             tookMillis = TimeUnit.NANOSECONDS.toMillis(ageNanos());
             existing.add(this); // a deletion may have overtaken the put
             if (replaced != null) {
-                replaced.gone(((Result.Written) result).version() > 1 ? Deletion.DELETED : Deletion.MISSING);
+                replaced.gone(((Result.Written) result).version() == 1);
                 replaced = null;
             }
             if (isCancelled) {
-                delete(outcome -> {});
+                delete(wasMissing -> {});
             }
         }
 
@@ -219,7 +205,7 @@ final class OwnMarks {
         /** Deletes it now, or when its put is answered. */
         void cancel() {
             if (isPut && !isCancelled) {
-                delete(outcome -> {});
+                delete(wasMissing -> {});
             }
             isCancelled = true;
         }
@@ -232,11 +218,11 @@ final class OwnMarks {
         }
 
         /**
-         * Its commit is over. The future never fails.
+         * Its commit is over. The future tells whether it was missing, and never fails.
          *
          * @param isAwaited whether somebody waits until the readers store its keys again
          */
-        CompletableFuture<Deletion> end(boolean isAwaited) {
+        CompletableFuture<Boolean> end(boolean isAwaited) {
             if (isAwaited || tookMillis == 0 || !wasSentOnce() || client.hasLeft) {
                 delete(this::gone);
             } else {
@@ -246,32 +232,27 @@ final class OwnMarks {
             return end;
         }
 
-        private void gone(Deletion outcome) {
-            context.lock().later(() -> end.complete(outcome));
+        private void gone(boolean wasMissing) {
+            context.lock().later(() -> end.complete(wasMissing));
         }
 
-        /** @param then can run a second time, if an answer follows a time-out */
-        private void delete(Consumer<Deletion> then) {
+        /** @param then is told whether it was missing. It can run a second time, if an answer follows a time-out */
+        private void delete(Consumer<Boolean> then) {
             boolean wasPut = isPut;
-            client.delete(cache, path, CallHandler.of(answer -> then.accept(deleted(answer.result(), wasPut)), why -> {
+            client.delete(cache, path, CallHandler.of(answer -> deleted(answer.result(), wasPut, then), why -> {
                 abandon(why);
-                then.accept(Deletion.FAILED);
+                then.accept(false);
             }));
         }
 
-        private Deletion deleted(Result result, boolean wasPut) {
-            if (!(result instanceof Result.Refused refused)) {
-                forget();
-                return Deletion.DELETED;
-            }
-            if (!Writing.isMissing(refused)) {
+        private void deleted(Result result, boolean wasPut, Consumer<Boolean> then) {
+            boolean wasMissing = Writing.isMissing(result);
+            if (!wasMissing && result instanceof Result.Refused refused) {
                 abandon(Errors.of(refused));
-                return Deletion.FAILED;
-            }
-            if (wasPut == isPut) { // otherwise the put may have come second
+            } else if (!wasMissing || wasPut == isPut) { // otherwise the put may have come second
                 forget();
             }
-            return Deletion.MISSING;
+            then.accept(wasMissing);
         }
 
         private void forget() {
@@ -281,9 +262,8 @@ final class OwnMarks {
 
         private void abandon(WhatnotException why) {
             failure = why;
-            if (cleanUp == null && !client.hasLeft) {
-                cleanUp = client.retries(
-                        OwnMarks.class, "the deletion of marks in " + cache, OwnMarks.this::deleteAbandoned);
+            if (!isCleaningUp) {
+                isCleaningUp = true;
                 goOnAfter(this);
             }
         }

@@ -30,20 +30,23 @@ final class PendingInvalidations {
         this.client = client;
     }
 
-    void add(Invalidation failed, Throwable why) {
-        if (failed.keys().size() > 1
-                && Futures.hasCode(why, ErrorCode.PERMISSION_DENIED)) { // one cache must not hold up the others
-            failed.keys().forEach((cache, keys) -> add(new Invalidation(Map.of(cache, keys)), why));
+    void add(Map<Registration, CacheKeys> failed, Throwable why) {
+        if (isDeniedTogether(failed, why)) { // one cache must not hold up the others
+            failed.forEach((cache, keys) -> add(Map.of(cache, keys), why));
             return;
         }
-        List<Batch> related = failed.keys().keySet().stream()
+        List<Batch> related = failed.keySet().stream()
                 .map(batches::get)
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
-        Batch batch = related.isEmpty() ? new Batch(failed, why) : related.get(0);
+        Batch batch = related.isEmpty() ? new Batch(new Invalidation(failed), why) : related.get(0);
         related.stream().skip(1).forEach(other -> batch.add(other.end()));
-        batch.add(failed.keys());
+        batch.add(failed);
+    }
+
+    private static boolean isDeniedTogether(Map<Registration, CacheKeys> keys, Throwable why) {
+        return keys.size() > 1 && Futures.hasCode(why, ErrorCode.PERMISSION_DENIED);
     }
 
     void stop() {
@@ -79,9 +82,9 @@ final class PendingInvalidations {
         }
 
         private void send() {
-            Invalidation due = new Invalidation(new LinkedHashMap<>(all));
             unsent.clear();
-            due.send(client, WAIT)
+            new Invalidation(all)
+                    .send(client, WAIT)
                     .whenComplete((nothing, failure) -> client.context.lock().run(() -> answered(failure)));
         }
 
@@ -97,17 +100,15 @@ final class PendingInvalidations {
                     add(rest);
                     retries.after(0);
                 }
-            } else if (all.size() > 1 && Futures.hasCode(failure, ErrorCode.PERMISSION_DENIED)) {
-                PendingInvalidations.this.add(new Invalidation(end()), Futures.causeOf(failure));
+            } else if (isDeniedTogether(all, failure)) {
+                PendingInvalidations.this.add(end(), Futures.causeOf(failure));
             } else {
                 failed(Futures.causeOf(failure));
             }
         }
 
         private void failed(Throwable why) {
-            if (!client.hasLeft) {
-                retries.failed(why.getMessage() + ". Other processes may serve old values meanwhile");
-            }
+            retries.failed(why.getMessage() + ". Other processes may serve old values meanwhile");
         }
 
         /** Gives up its keys. */

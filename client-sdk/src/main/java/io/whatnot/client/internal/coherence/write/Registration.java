@@ -46,26 +46,15 @@ public final class Registration {
     /** Each refusal is logged, and rights seldom change. */
     private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-    /** An element that may exist. Each has a new path, so that no late request can delete a later one, or take it over. */
-    private static final class Element {
-        final AbsolutePath path;
+    /**
+     * An element that may exist. Each has a new path, so that no late request can delete a later one, or take it over.
+     *
+     * @param endedBefore how many sessions had ended before it
+     * @param session 0 until the cluster has confirmed it
+     */
+    private record Element(AbsolutePath path, long endedBefore, long session, long epoch, long putNanos) {}
 
-        /** How many sessions had ended before it. */
-        final long endedBefore;
-
-        /** Set when the cluster has confirmed it. */
-        long session;
-
-        long epoch;
-        long putNanos;
-
-        Element(AbsolutePath path, long endedBefore) {
-            this.path = path;
-            this.endedBefore = endedBefore;
-        }
-    }
-
-    final CachePaths cache;
+    public final CachePaths cache;
     private final Writing client;
     private final ClientContext context;
     private final RestartableTimer nextCheck;
@@ -74,15 +63,15 @@ public final class Registration {
     /** Earlier elements, which would make the readers drop the cache without need. */
     private final Set<AbsolutePath> obsolete = new LinkedHashSet<>();
 
-    private @Nullable CompletableFuture<Void> registering;
+    private @Nullable Attempt registering;
     private @Nullable CompletableFuture<Void> cleanedUp;
     private boolean isDeleting;
 
     /** The changes of the data that have begun, and whose keys are not invalidated yet. */
     private int changes;
 
-    /** Whether a change may be running at any time. */
-    private volatile boolean stays;
+    /** Whether a change may be running at any time. Any thread may read it. */
+    volatile boolean stays;
 
     private long idleSinceNanos;
     private boolean isDenied;
@@ -104,11 +93,6 @@ public final class Registration {
         checkLater();
     }
 
-    /** Needs no lock. */
-    public boolean stays() {
-        return stays;
-    }
-
     void changeBegins() {
         changes++;
         checkLater();
@@ -120,7 +104,7 @@ public final class Registration {
     }
 
     /** Whether the element exists, and the client can prove that its session does. */
-    public boolean isConfirmed() {
+    boolean isConfirmed() {
         retireIfSessionEnded();
         return current != null && current.session != 0 && client.sessions.isProven(current.session, current.epoch);
     }
@@ -145,25 +129,18 @@ public final class Registration {
     ElementCommand.Put put(CacheKeys keys) {
         retireIfSessionEnded();
         if (current == null) {
-            current = new Element(pathOf(cache, context.random().nextLong()), client.sessions.endedCount());
+            current = new Element(pathOf(cache, context.random().nextLong()), client.sessions.endedCount(), 0, 0, 0);
         }
+        Value value = Value.of(keys.encode(), "");
         return new ElementCommand.Put(
-                cache.namespace(),
-                current.path,
-                Value.of(keys.encode(), ""),
-                0,
-                true,
-                ElementCommand.Condition.NONE,
-                0);
+                cache.namespace(), current.path, value, 0, true, ElementCommand.Condition.NONE, 0);
     }
 
     void wasPut(ElementCommand.Put put, Revision at) {
         retireIfSessionEnded();
         ClientSession session = client.sessions.current();
         if (current != null && session != null && current.path.equals(put.path())) {
-            current.session = session.id();
-            current.epoch = at.epoch();
-            current.putNanos = context.nanoTime();
+            current = new Element(current.path, current.endedBefore, session.id(), at.epoch(), context.nanoTime());
         } else {
             obsolete.add(put.path());
         }
@@ -178,7 +155,7 @@ public final class Registration {
     }
 
     /** Registers the client, unless it is. Call it while that is needed. The future is shared, so don't complete it. */
-    public CompletableFuture<Void> ensure() {
+    CompletableFuture<Void> ensure() {
         if (client.hasLeft) {
             return CompletableFuture.failedFuture(Errors.closed());
         }
@@ -186,67 +163,65 @@ public final class Registration {
     }
 
     private CompletableFuture<Void> register() {
-        if (registering != null) {
-            return registering;
+        Attempt attempt = registering;
+        if (attempt == null) {
+            attempt = new Attempt();
+            registering = attempt;
+            attempt.begin();
         }
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        registering = done;
-        register(done, Deadlines.at(context.requestDeadline()));
-        return done;
+        return attempt.done;
     }
 
-    private void register(CompletableFuture<Void> done, Deadlines deadlines) {
-        if (client.sessions.awaitsConfirmation()) {
-            client.sessions.sendHeartbeat(deadlines, () -> {
-                if (done == registering) { // an answer can follow the time-out
-                    send(done, deadlines);
-                }
-            });
-        } else {
-            send(done, deadlines);
+    /** Puts the element until that has happened in a session that goes on. An answer can follow its time-out. */
+    private final class Attempt {
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final Deadlines deadlines = Deadlines.at(context.requestDeadline());
+
+        void begin() {
+            if (client.sessions.awaitsConfirmation()) {
+                client.sessions.sendHeartbeat(deadlines, this::send);
+            } else {
+                send();
+            }
         }
-    }
 
-    private void send(CompletableFuture<Void> done, Deadlines deadlines) {
-        ElementCommand.Put put = put(CacheKeys.NONE);
-        client.requests.send(
-                put,
-                deadlines,
-                CallHandler.of(
-                        answer -> {
-                            if (!(answer.result() instanceof Result.Written written)) {
-                                notRegistered(done, Errors.failureOf(answer.result()));
-                                return;
-                            }
-                            wasPut(put, written.revision());
-                            if (done != registering) {
-                                return; // it has timed out
-                            }
-                            if (isReadyForChange()) {
-                                registering = null;
-                                context.lock().later(() -> done.complete(null));
-                            } else if ((deadlines.nanos() - context.nanoTime() > 0
-                                            || context.start().graceMillis() > 0)
-                                    && !client.hasLeft) {
-                                register(done, deadlines); // its session has ended, or is about to
-                            } else {
-                                notRegistered(
-                                        done,
-                                        new WhatnotException(
-                                                ErrorCode.SESSION_EXPIRED,
-                                                Outcome.NOT_APPLIED,
-                                                "no node confirms its session"));
-                            }
-                        },
-                        why -> notRegistered(done, why)));
-    }
+        private void send() {
+            if (this == registering) {
+                ElementCommand.Put put = put(CacheKeys.NONE);
+                client.requests.send(
+                        put, deadlines, CallHandler.of(answer -> answered(put, answer.result()), this::failed));
+            }
+        }
 
-    private void notRegistered(CompletableFuture<Void> done, WhatnotException why) {
-        if (done == registering) {
-            registering = null;
-            pauseAfter(why);
-            WhatnotException told = client.hasLeft ? why : explained(why);
-            context.lock().later(() -> done.completeExceptionally(told));
+        private void answered(ElementCommand.Put put, Result result) {
+            if (!(result instanceof Result.Written written)) {
+                failed(Errors.failureOf(result));
+                return;
+            }
+            wasPut(put, written.revision());
+            if (this != registering) {
+                return;
+            }
+            boolean hasTime = deadlines.nanos() - context.nanoTime() > 0
+                    || context.start().graceMillis() > 0;
+            if (isReadyForChange()) {
+                registering = null;
+                context.lock().later(() -> done.complete(null));
+            } else if (hasTime && !client.hasLeft) {
+                begin(); // its session has ended, or is about to
+            } else {
+                failed(new WhatnotException(
+                        ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED, "no node confirms its session"));
+            }
+        }
+
+        private void failed(WhatnotException why) {
+            if (this == registering) {
+                registering = null;
+                pauseAfter(why);
+                WhatnotException told = client.hasLeft ? why : explained(why);
+                context.lock().later(() -> done.completeExceptionally(told));
+            }
         }
     }
 

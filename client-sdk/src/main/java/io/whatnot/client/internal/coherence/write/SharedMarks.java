@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.coherence.write;
 
+import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Futures;
 import io.whatnot.client.internal.recipe.Retries;
@@ -48,17 +49,23 @@ final class SharedMarks {
     /** Those of writers beyond the limit, whose end the client can't notice. */
     private final Set<Long> permanent = new HashSet<>();
 
-    /** Null while there is nothing to renew. */
-    private @Nullable Retries retries;
+    private final Retries retries;
+    private boolean isRenewing;
 
     SharedMarks(Writing client, CachePaths cache) {
         this.client = client;
         this.cache = cache;
         this.context = client.context;
+        this.retries = client.retries(SharedMarks.class, "the renewal of marks in " + cache, this::renew);
     }
 
-    /** Completes when marks hide all these groups, and last for this time. */
-    CompletableFuture<Void> cover(Collection<Long> groups, Duration time) {
+    /** Completes when marks hide these groups for at least half a ttl. It does so where no user's code may run. */
+    CompletableFuture<Void> hide(Collection<Long> groups) {
+        WhatnotException refusal = client.refusal(cache);
+        return refusal != null ? CompletableFuture.failedFuture(refusal) : cover(groups, Mark.WAIT);
+    }
+
+    private CompletableFuture<Void> cover(Collection<Long> groups, Duration time) {
         Set<Mark> marks = new LinkedHashSet<>();
         List<Long> missing = new ArrayList<>();
         for (long group : groups) {
@@ -110,12 +117,9 @@ final class SharedMarks {
 
     /** Keeps the groups hidden until half a ttl after the writer has ended. */
     void renewWhile(Collection<Long> groups, BooleanSupplier goesOn) {
-        if (client.hasLeft) {
-            return;
-        }
         (goesOn.getAsBoolean() ? groupsOf(goesOn) : ended).addAll(groups);
-        if (retries == null) {
-            retries = client.retries(SharedMarks.class, "the renewal of marks in " + cache, this::renew);
+        if (!isRenewing) {
+            isRenewing = true;
             retries.after(CHECK_MILLIS);
         }
     }
@@ -166,9 +170,6 @@ final class SharedMarks {
     }
 
     private void renewed(@Nullable Throwable failure) {
-        if (retries == null) {
-            return;
-        }
         if (failure == null) {
             retries.succeeded();
             retries.after(CHECK_MILLIS);
@@ -178,13 +179,11 @@ final class SharedMarks {
     }
 
     boolean isIdle() {
-        return retries == null;
+        return !isRenewing;
     }
 
     void stop() {
-        if (retries != null) {
-            retries.stop();
-            retries = null;
-        }
+        isRenewing = false;
+        retries.stop();
     }
 }

@@ -4,7 +4,6 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.LossReason;
-import io.whatnot.client.Namespace;
 import io.whatnot.client.internal.base.ClientLock;
 import io.whatnot.client.internal.base.Futures;
 import io.whatnot.client.internal.base.RestartableTimer;
@@ -36,10 +35,15 @@ public final class Update {
     private @Nullable MarkedCommit commit;
     private boolean isFinished;
 
-    /** Begins it; see {@code Coherence.update}. */
-    public Update(CacheWriter writer, Namespace namespace, CacheKeys keys, String owner, Duration wait) {
+    /**
+     * Begins an update of some keys, at least one.
+     *
+     * @param owner that of the lease. An update inside another must have the same, or it may wait for the outer one
+     * @param wait for readers and other writers
+     */
+    public Update(CacheWriter writer, CacheKeys keys, String owner, Duration wait) {
         this.writer = writer;
-        this.lock = writer.client.context.lock();
+        this.lock = writer.lock;
         this.keys = keys;
         this.wait = wait;
         this.renewal = writer.client.context.timer(
@@ -51,7 +55,7 @@ public final class Update {
                 : stripes.stream()
                         .mapToObj(stripe -> Target.element(section + "/" + stripe))
                         .toArray(Target[]::new);
-        this.request = namespace
+        this.request = writer.namespace
                 .leaseAll(targets)
                 .owner(owner)
                 .label(CachePaths.UPDATE_LABEL)
@@ -90,7 +94,7 @@ public final class Update {
     }
 
     private MarkedCommit mark() {
-        return writer.mark(keys, writer.sharedMarks.itemsFor(keys), wait, true);
+        return new MarkedCommit(writer, keys, writer.sharedMarks.itemsFor(keys), wait);
     }
 
     /** An update that takes long gets shared marks before its own has too little time left. */

@@ -15,7 +15,9 @@ import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** What all writers of one client share. Guarded by the client lock. */
@@ -27,18 +29,17 @@ public final class Writing {
     /** Grows when the client moves to a cluster that was created anew, whose epochs begin again. */
     int clusterNumber;
 
-    boolean hasLeft;
+    /** Whether the client is closing. */
+    public boolean hasLeft;
+
+    /** The registration that a new cache has last waited for in vain. */
+    CompletableFuture<Void> slowRegistration = CompletableFuture.completedFuture(null);
 
     public Writing(SessionKeeper sessions, Requests requests, ClusterView view) {
         this.context = sessions.context();
         this.sessions = sessions;
         this.requests = requests;
         view.onNewCluster(() -> clusterNumber++);
-    }
-
-    /** The client is closing. */
-    public void leave() {
-        hasLeft = true;
     }
 
     /** The failure of a change that should not begin, because the client is cut off; otherwise null. */
@@ -62,8 +63,9 @@ public final class Writing {
     }
 
     /** Whether a deletion has found nothing to delete. */
-    static boolean isMissing(Refused refused) {
-        return refused.code() == ErrorCode.NO_SUCH_ELEMENT || refused.code() == ErrorCode.NO_SUCH_NAMESPACE;
+    static boolean isMissing(Result result) {
+        return result instanceof Refused refused
+                && (refused.code() == ErrorCode.NO_SUCH_ELEMENT || refused.code() == ErrorCode.NO_SUCH_NAMESPACE);
     }
 
     Retries retries(Class<?> logger, String object, Runnable attempt) {

@@ -6,9 +6,9 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.client.internal.coherence.write.Mark;
 import io.whatnot.client.internal.coherence.write.MarkedCommit;
+import io.whatnot.client.internal.coherence.write.WriteSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +55,7 @@ public final class ClusterLink implements WaitLimit.Subject {
     /** Hides the changes from all processes. Returns what must run after their commit. */
     public Runnable beforeCommit(Changes changes) {
         awaitStart(changes, REFUSED);
-        MarkedCommit commit = coherence.mark(changes.items(), changes.wholeGroups());
+        MarkedCommit commit = MarkedCommit.begin(coherence.writer, changes.items(), changes.wholeGroups());
         try {
             await(waitLimit.get().admit(this, commit.ready()), REFUSED);
         } catch (RuntimeException e) {
@@ -67,7 +67,7 @@ public final class ClusterLink implements WaitLimit.Subject {
 
     /** The time of a mark counts from its request, so a plain invalidation waits for the cluster in its place. */
     private void awaitStart(Changes changes, String consequence) {
-        if (coherence.awaitsStart()) {
+        if (coherence.writer.awaitsStart()) {
             await(waitLimit.get().admit(this, invalidateLater(changes)), consequence);
         }
     }
@@ -85,7 +85,7 @@ public final class ClusterLink implements WaitLimit.Subject {
      */
     public void hideWhile(Changes changes, BooleanSupplier goesOn) {
         awaitStart(changes, UNTOLD);
-        CompletableFuture<Void> hidden = coherence.hideWhile(changes.wholeGroups(), goesOn);
+        CompletableFuture<Void> hidden = coherence.writer.hideWhile(changes.wholeGroups(), goesOn);
         try {
             await(waitLimit.get().limit(List.of(this), hidden), UNTOLD);
         } catch (RuntimeException e) {
@@ -103,7 +103,7 @@ public final class ClusterLink implements WaitLimit.Subject {
 
     /** The same without waiting. */
     public CompletableFuture<Void> invalidateLater(Changes changes) {
-        return new WriteSet().add(coherence, changes.items()).invalidateUnattended(Mark.WAIT);
+        return new WriteSet().add(coherence.writer, changes.items()).invalidateUnattended(Mark.WAIT);
     }
 
     private static void await(CompletableFuture<Void> step, String consequence) {

@@ -28,6 +28,7 @@ public abstract class LocalRegion implements Region, ExtendedStatisticsSupport, 
             String name,
             long size,
             Caffeine<Object, Object> store,
+            boolean hasOwnExpiry,
             Supplier<CacheServices> services,
             RegionFactory factory) {}
 
@@ -72,6 +73,9 @@ public abstract class LocalRegion implements Region, ExtendedStatisticsSupport, 
 
     @Override
     public final void store(Object key, Load load) {
+        if (!settings.hasOwnExpiry) {
+            load.entry().expireByDefault();
+        }
         values.put(key, load);
         counts.puts.increment();
     }

@@ -1,13 +1,10 @@
-package io.whatnot.client.internal.coherence;
+package io.whatnot.client.internal.coherence.write;
 
-import io.whatnot.client.internal.coherence.write.Invalidator;
-import io.whatnot.client.internal.coherence.write.Registration;
 import io.whatnot.core.model.CacheKeys;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 
 /**
  * Collects the keys of several caches, whose data has changed. Those of one namespace of one client take effect together. If an
@@ -18,30 +15,28 @@ public final class WriteSet {
 
     private final Map<Destination, Map<Registration, CacheKeys>> parts = new LinkedHashMap<>();
 
-    public WriteSet add(Coherence coherence, CacheKeys keys) {
+    public WriteSet add(CacheWriter writer, CacheKeys keys) {
         if (keys.size() > 0) {
-            Destination to = new Destination(
-                    coherence.client.invalidator, coherence.cache.paths().namespace());
-            parts.computeIfAbsent(to, unused -> new LinkedHashMap<>())
-                    .merge(coherence.cache.writer().registration, keys, CacheKeys::and);
+            parts.computeIfAbsent(
+                            new Destination(writer.invalidator, writer.cache.namespace()), to -> new LinkedHashMap<>())
+                    .merge(writer.registration, keys, CacheKeys::and);
         }
         return this;
     }
 
     /** For a thread that waits. The future completes where no user's code may run. */
     public CompletableFuture<Void> invalidate(Duration wait) {
-        return forAll((invalidator, keys) -> invalidator.run(keys, wait));
+        return invalidate(wait, true);
     }
 
     /** The future is for the user. It fails at once if the client is cut off, or too many of these calls are running. */
     public CompletableFuture<Void> invalidateUnattended(Duration wait) {
-        return forAll((invalidator, keys) -> invalidator.runUnattended(keys, wait));
+        return invalidate(wait, false);
     }
 
-    private CompletableFuture<Void> forAll(
-            BiFunction<Invalidator, Map<Registration, CacheKeys>, CompletableFuture<Void>> run) {
+    private CompletableFuture<Void> invalidate(Duration wait, boolean isAttended) {
         return parts.entrySet().stream()
-                .map(part -> run.apply(part.getKey().invalidator, new LinkedHashMap<>(part.getValue())))
+                .map(part -> part.getKey().invalidator.run(part.getValue(), wait, isAttended))
                 .reduce(CompletableFuture::allOf)
                 .orElse(CompletableFuture.completedFuture(null));
     }
