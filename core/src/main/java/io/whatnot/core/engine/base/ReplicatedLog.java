@@ -382,7 +382,8 @@ public interface ReplicatedLog extends AutoCloseable {
         default void hideUntil(long epoch) {}
 
         /**
-         * This node does not lead.
+         * This node does not lead. A former leader hears that before it gets any entry of a later term, as Raft's step-down
+         * precedes such entries. The notices to the readers of caches rely on that.
          *
          * @param leader the leader's client endpoint; null if no leader is known
          */

@@ -597,6 +597,9 @@ public final class SimulatedLog {
 
         private void applyNext() {
             ByteString entry = committed.get((int) applied).entry;
+            if (entry == null && toldTerm != 0) {
+                stepDown(); // a later term begins
+            }
             applied++;
             Context context = contexts.remove(applied);
             if (entry != null) {
