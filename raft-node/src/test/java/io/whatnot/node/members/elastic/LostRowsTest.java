@@ -6,6 +6,7 @@ import io.whatnot.node.members.elastic.seat.Generation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The database goes back in time. The {@link World} fails a test if a lock can have two holders. */
@@ -82,6 +83,29 @@ final class LostRowsTest {
 
         assertThat(old.condition().pause()).contains("pauses for another", "failover");
         assertThat(world.passUntil(() -> old.condition().pause().isEmpty())).isBetween(2_000L, 6_000L);
+    }
+
+    /** The first of the lost takeovers has skipped epochs itself. */
+    @ParameterizedTest
+    @CsvSource({"0, 1", "0, 3", "10, 2", "600, 1"})
+    void tokensGrowAlthoughASecondFailoverLosesTheTakeoversAfterTheFirst(int outageSeconds, int takeovers) {
+        world.goesBack = true;
+        world.settledWith(1).pass(2_000);
+        long lagging = world.store.version();
+        world.running().forEach(SimulatedInstance::kill);
+        world.pass(outageSeconds * 1_000L);
+        world.table.failOver(lagging);
+        for (int i = 0; i < takeovers; i++) {
+            world.running().forEach(SimulatedInstance::kill);
+            world.passUntil(world.start()::isReady);
+        }
+        long lost = world.generation().firstRevision();
+
+        world.running().forEach(SimulatedInstance::kill);
+        world.table.failOver(lagging);
+        world.passUntil(world.start()::isReady);
+
+        assertThat(world.generation().firstRevision()).isGreaterThan(lost + (1L << 32));
     }
 
     @Test

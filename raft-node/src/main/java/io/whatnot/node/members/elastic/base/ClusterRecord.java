@@ -11,6 +11,7 @@ import java.util.List;
  * What the platform keeps of a cluster. Whoever can help to commit an entry in its generation is among its voters.
  *
  * @param serial counts the writes
+ * @param writtenMillis the writer's time of day; 0 if release 0.6 has written it
  * @param term of the last leader that wrote; leaders of earlier terms may not write
  * @param ttlMillis no client counts on a lease for longer
  * @param topRevision the next epoch must begin above this revision
@@ -21,6 +22,7 @@ import java.util.List;
  */
 public record ClusterRecord(
         long serial,
+        long writtenMillis,
         String service,
         Generation generation,
         long term,
@@ -66,9 +68,10 @@ public record ClusterRecord(
     }
 
     /** The record of a generation whose last voter has stopped. A write that is still on its way can't follow it. */
-    public ClusterRecord ended(boolean hasHolders, boolean isInDoubt) {
+    public ClusterRecord ended(boolean hasHolders, boolean isInDoubt, long timeOfDay) {
         return new ClusterRecord(
                 serial + 1,
+                timeOfDay,
                 service,
                 generation,
                 Long.MAX_VALUE,
@@ -86,6 +89,7 @@ public record ClusterRecord(
                 .printToString(StoredRecord.newBuilder()
                         .setFormat(FORMAT)
                         .setSerial(serial)
+                        .setWrittenMillis(writtenMillis)
                         .setService(service)
                         .setGeneration(Messages.of(generation))
                         .setTerm(term)
@@ -106,6 +110,7 @@ public record ClusterRecord(
             if (stored.getFormat() <= FORMAT) {
                 return new ClusterRecord(
                         stored.getSerial(),
+                        stored.getWrittenMillis(),
                         stored.getService(),
                         Messages.read(stored.getGeneration()),
                         stored.getTerm(),

@@ -4,6 +4,7 @@ import io.whatnot.core.model.Epochs;
 import io.whatnot.core.model.Revision;
 import io.whatnot.node.members.elastic.seat.Generation;
 import java.util.Comparator;
+import java.util.concurrent.TimeUnit;
 
 /** The order of generations, and how one follows another. */
 public final class Generations {
@@ -12,8 +13,14 @@ public final class Generations {
             .thenComparingLong(Generation::number)
             .thenComparingLong(Generation::clusterId);
 
-    /** Each takeover and each start uses one. */
-    private static final long LOST_EPOCHS = 10;
+    /** No two takeovers or starts follow each other more quickly, and each uses an epoch. */
+    private static final long SECONDS_PER_EPOCH = 2;
+
+    private static final long SKIPPED_EPOCHS_MIN = 11;
+    private static final long SKIPPED_EPOCHS_MAX = 60;
+
+    /** After that, the clock is the higher floor. */
+    private static final long AGE_SECONDS_MAX = TimeUnit.DAYS.toSeconds(30);
 
     private Generations() {}
 
@@ -30,9 +37,18 @@ public final class Generations {
         return Math.max(Epochs.nextAfter(topRevision), Epochs.clockFloor(timeOfDay));
     }
 
-    /** A revision above those of the generations that a store may have lost after it had recorded this one. */
-    public static long aboveLostEpochs(long topRevision) {
-        return Revision.startOf(Math.min(Revision.EPOCH_MAX, Revision.epochOf(topRevision) + LOST_EPOCHS));
+    /**
+     * A first revision above those of the generations that a store may have lost after a record. These may have skipped epochs in the
+     * same way, so the distance grows with the record's age. Epochs are few, so beyond two minutes only the counter of the revision does.
+     *
+     * @param writtenMillis the time of day of that record; 0 if it is unknown
+     */
+    public static long aboveLostOnes(long topRevision, long writtenMillis, long timeOfDay) {
+        long age = writtenMillis == 0 ? 0 : Math.min(AGE_SECONDS_MAX, Math.max(0, timeOfDay - writtenMillis) / 1_000);
+        long skipped = Math.min(SKIPPED_EPOCHS_MAX, Math.max(SKIPPED_EPOCHS_MIN, age / SECONDS_PER_EPOCH));
+        long distance = Revision.startOf(skipped) + (age << 32);
+        long start = Revision.startOf(Revision.epochOf(topRevision));
+        return start + Math.min(distance, Revision.startOf(Revision.EPOCH_MAX) - start);
     }
 
     /** The first revision of a new cluster. It uses up no epoch, so that the clock stays a floor for the next one. */

@@ -114,7 +114,7 @@ public final class Records {
                     ClusterRecord old = read.record();
                     return old == null || !old.generation().isGroupOf(generation)
                             ? CompletableFuture.completedFuture(false)
-                            : replace(read, old.ended(hasHolders, !read.isComplete()));
+                            : replace(read, old.ended(hasHolders, !read.isComplete(), loop.timeOfDay()));
                 })
                 .whenComplete((isWritten, failure) -> {
                     if (failure != null || isWritten) {

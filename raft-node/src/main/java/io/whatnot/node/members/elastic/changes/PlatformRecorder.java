@@ -276,6 +276,7 @@ final class PlatformRecorder implements Recorder {
                 .toList();
         return new ClusterRecord(
                 records.nextSerial(),
+                loop.timeOfDay(),
                 self.service(),
                 generation,
                 term,

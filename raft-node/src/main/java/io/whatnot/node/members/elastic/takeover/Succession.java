@@ -94,7 +94,7 @@ final class Succession {
                     .thenCompose(reached -> byRecord(records, ending, reached, requireAllowed(reached)));
         }
         // The sealed instances remember the planned epoch, in case the heir begins it and ends before they hear of it.
-        Generation next = withLoss(ending, all.topRevision(), TtlBounds.USUAL_MILLIS, false);
+        Generation next = withLoss(ending, all.topRevision(), 0, TtlBounds.USUAL_MILLIS, false);
         long ballot = all.topBallot() + 1;
         return seal(all, ending, ballot, next.firstRevision()).thenCompose(reached -> {
             requireAllowed(reached);
@@ -138,9 +138,9 @@ final class Succession {
         ClusterRecord old = read.record();
         Report heir = heir(reached, ending);
         long top = Math.max(reached.topRevision(), old == null ? 0 : old.topRevision());
-        if (old != null && allowed.isAfterFence() && !read.isComplete()) {
-            top = Generations.aboveLostEpochs(top);
-        }
+        long floor = old != null && allowed.isAfterFence() && !read.isComplete()
+                ? Generations.aboveLostOnes(top, old.writtenMillis(), loop.timeOfDay())
+                : 0;
         boolean isRecorded = old != null && old.generation().equals(ending);
         long recordedTtl = old == null ? 0 : old.ttlMillis();
         long ttl = allowed.holders() == Decision.LeaseHolders.NONE
@@ -153,14 +153,15 @@ final class Succession {
         Generation next = isRecorded && ending != null && reached.meetsEveryMajority(ending)
                 ? new Generation(
                         ending.clusterId(), ending.number() + 1, ending.firstRevision(), ending.recoveryMillis())
-                : withLoss(original.isPresent() ? null : ending, top, recovery, allowed.isAfterFence());
+                : withLoss(original.isPresent() ? null : ending, top, floor, recovery, allowed.isAfterFence());
         ClusterRecord record = new ClusterRecord(
                 store.nextSerial(),
+                loop.timeOfDay(),
                 self.service(),
                 next,
                 0,
                 Math.max(ttl, TtlBounds.USUAL_MILLIS),
-                Math.max(top, next.firstRevision()),
+                Math.max(Math.max(top, floor), next.firstRevision()),
                 List.of(heir.process()),
                 false,
                 self.isOutsider(),
@@ -207,18 +208,21 @@ final class Succession {
 
     /** Without a record, the time of day keeps two generations from having the same number. */
     private Generation withLoss(
-            @Nullable Generation ending, long topRevision, long recoveryMillis, boolean isAfterFence) {
+            @Nullable Generation ending, long topRevision, long floor, long recoveryMillis, boolean isAfterFence) {
         long now = loop.timeOfDay();
         long number = ending != null && records != null
                 ? Generations.numberAfter(ending, isAfterFence, now)
                 : Math.max(ending == null ? 1 : ending.number() + 1, records == null ? now : 0);
         return ending == null
                 ? new Generation(
-                        random.nextLong() | 1, number, Generations.atFounding(topRevision, now), recoveryMillis)
+                        random.nextLong() | 1,
+                        number,
+                        Math.max(floor, Generations.atFounding(topRevision, now)),
+                        recoveryMillis)
                 : new Generation(
                         ending.clusterId(),
                         number,
-                        Generations.afterLoss(Math.max(topRevision, ending.firstRevision()), now),
+                        Math.max(floor, Generations.afterLoss(Math.max(topRevision, ending.firstRevision()), now)),
                         recoveryMillis);
     }
 
