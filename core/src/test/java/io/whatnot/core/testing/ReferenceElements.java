@@ -259,6 +259,9 @@ final class ReferenceElements {
             return refused;
         }
         int deleted = delete(namespace, path, Cause.REQUEST, actor);
+        if (model.level() >= 15) {
+            deleteTemporaryParents(namespace, path, Cause.REQUEST);
+        }
         return new Result.Deleted(new Revision(model.revision), deleted);
     }
 
@@ -266,12 +269,15 @@ final class ReferenceElements {
     void end(ReferenceElement element, Cause cause) {
         delete(element.namespace(), element.path(), cause, element.actor());
         if (isMessage(element.path(), element.ttlMillis())) {
-            ReferenceElement parent = closest(element.namespace(), element.path());
-            while (isTemporary(parent)
-                    && below(parent.namespace(), parent.path()).isEmpty()) {
-                delete(parent.namespace(), parent.path(), cause, Actor.CLUSTER);
-                parent = closest(parent.namespace(), parent.path());
-            }
+            deleteTemporaryParents(element.namespace(), element.path(), cause);
+        }
+    }
+
+    private void deleteTemporaryParents(String namespace, AbsolutePath deleted, Cause cause) {
+        ReferenceElement parent = closest(namespace, deleted);
+        while (isTemporary(parent) && below(namespace, parent.path()).isEmpty()) {
+            delete(namespace, parent.path(), cause, Actor.CLUSTER);
+            parent = closest(namespace, parent.path());
         }
     }
 

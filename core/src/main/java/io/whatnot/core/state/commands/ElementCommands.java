@@ -238,6 +238,9 @@ final class ElementCommands {
         }
         Actor actor = state.sessions.require(request.session()).actor();
         int deleted = Registrations.deleteAll(step, namespace, path, Cause.REQUEST, actor);
+        if (state.level() >= FeatureLevel.FIFTEENTH) {
+            Registrations.deleteTemporaryParents(step, namespace, path, Cause.REQUEST);
+        }
         return new Result.Deleted(new Revision(state.revision), deleted);
     }
 

@@ -33,10 +33,11 @@ public final class Registrations {
         }
     }
 
-    private static void deleteTemporaryParents(Step step, String namespace, AbsolutePath message, Cause cause) {
+    /** Deletes those above a deleted element that have no other children. */
+    public static void deleteTemporaryParents(Step step, String namespace, AbsolutePath deleted, Cause cause) {
         Elements elements = step.state.elements;
-        for (int depth = message.depth() - 1; depth > 0; depth--) {
-            AbsolutePath path = message.ancestor(depth);
+        for (int depth = deleted.depth() - 1; depth > 0; depth--) {
+            AbsolutePath path = deleted.ancestor(depth);
             Element parent = elements.get(namespace, path);
             if (parent == null || !parent.isTemporaryParent() || elements.countBelow(namespace, path) > 0) {
                 return;
