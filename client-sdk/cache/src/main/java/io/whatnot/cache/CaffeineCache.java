@@ -8,7 +8,6 @@ import io.whatnot.cache.internal.Obstacle;
 import io.whatnot.cache.internal.Reason;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.KeyHash;
 import io.whatnot.client.internal.coherence.read.Entry;
 import io.whatnot.client.internal.coherence.write.WriteSet;
 import io.whatnot.core.model.CacheKeys;
@@ -97,7 +96,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     public @Nullable V getIfPresent(K key) {
         Entry<V> hit = hit(key);
         if (hit == null) {
-            hasher.hash(key); // refuses a wrong key, as all reads do
+            hasher.textOf(key); // refuses a wrong key, as all reads do
             missed(true);
         }
         return hit == null ? null : hit.value();
@@ -247,7 +246,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
     @Override
     public void invalidate(K key) {
-        CacheKeys item = hasher.list(hasher.item(key));
+        CacheKeys item = hasher.items(Collections.singleton(key));
         entries.invalidate(key); // only frees its memory early
         writer().invalidate(addTo(new WriteSet(), item));
     }
@@ -417,11 +416,11 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
         /** The loader of a writer may see changes that are never committed. */
         Miss(K key, boolean mayWait) {
-            KeyHash hash = hasher.hash(key);
-            long[] groups = hasher.groupsOf(key);
+            long[] items = KeyHasher.itemsOf(hasher.textOf(key));
+            long[] others = hasher.dependenciesOf(key, items);
             boolean isWriter = Caller.current().writer() != null;
             missed(mayWait && !isWriter);
-            Entry<V> entry = isWriter ? null : coherence.beginLoad(hash, groups);
+            Entry<V> entry = isWriter ? null : coherence.beginLoad(items[0], others);
             this.key = key;
             this.beganNanos = System.nanoTime();
             this.begun = entry != null && isReplicated(entry, beganNanos) ? entry : null;

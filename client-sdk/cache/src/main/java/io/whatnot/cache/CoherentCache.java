@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A writer sends the hash of its key's {@linkplain KeyText text} to all readers, and waits for their answers. A process serves entries
  * only while it {@linkplain Builder#readerTimeout hears from the cluster}. Otherwise a read calls the loader and stores nothing, so reads need no cluster. Writes do.
+ * A write also drops the keys that a database may take for the same: those that differ in case, accents, blanks or the last zeros of a
+ * decimal. A key with any of these counts twice in the limits.
  * Neither keys nor values go to the cluster. A key must not change after it was used, as in any map. Null is a value like any other. Safe for any number of threads.
  *
  * @param <K> the type of keys

@@ -60,7 +60,7 @@ public final class InvalidationBatch {
             if (known.size() > CacheKeys.ITEMS_MAX) {
                 break; // they stand for all keys already
             }
-            known.add(built.hasher.item(key));
+            built.hasher.itemsOfAny(key).forEach(known::add);
         }
         return this;
     }

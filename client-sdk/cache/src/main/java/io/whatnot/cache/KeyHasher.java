@@ -1,5 +1,6 @@
 package io.whatnot.cache;
 
+import io.whatnot.cache.internal.Collations;
 import io.whatnot.client.internal.coherence.KeyHash;
 import io.whatnot.core.model.CacheKeys;
 import java.util.Arrays;
@@ -7,10 +8,18 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the keys and groups of one cache into hashes, on which all processes agree. */
+/**
+ * Turns the keys and groups of one cache into hashes, on which all processes agree. A database may take several spellings for one key, so
+ * each also has the hash of its {@linkplain Collations#folded folded} text. Beside 0.6, which knows only the exact one, both are needed.
+ */
 final class KeyHasher {
+    /** No writer has it, so a write of any group drops the entries that depend on it. */
+    private static final long NO_GROUPING = KeyHash.of("").asGrouping();
+
     private final Function<Object, String> keyText;
     private final List<Function<Object, ? extends @Nullable Object>> groupings;
     /** Functions can't be compared, so processes compare their names. */
@@ -23,40 +32,54 @@ final class KeyHasher {
                 KeyHash.of(KeyText.of(List.copyOf(settings.groupings.keySet()))).asGrouping();
     }
 
-    KeyHash hash(Object key) {
+    /** Also refuses a wrong key. */
+    String textOf(Object key) {
         String text = keyText.apply(Objects.requireNonNull(key, "the key is null"));
-        Objects.requireNonNull(text, "keyText has returned null, but must give each key a text");
-        return text.equals(KeyText.UNKNOWN) ? KeyHash.UNKNOWN : KeyHash.of(text);
+        return Objects.requireNonNull(text, "keyText has returned null, but must give each key a text");
     }
 
-    /** Returns null if the cache has no groups here. Another process may have some, and the key may be in any of them. */
-    long @Nullable [] groupsOf(Object key) {
+    /** The items of a key's text, the exact one first. */
+    static long[] itemsOf(String text) {
+        return text.equals(KeyText.UNKNOWN)
+                ? new long[] {KeyHash.UNKNOWN.asKey()}
+                : spellingsOf(text).mapToLong(KeyHash::asKey).toArray();
+    }
+
+    private static Stream<KeyHash> spellingsOf(String text) {
+        String folded = Collations.folded(text);
+        return folded.equals(text) ? Stream.of(KeyHash.of(text)) : Stream.of(KeyHash.of(text), KeyHash.of(folded));
+    }
+
+    /**
+     * The other items whose write drops the entry of a key. Null stands for any group: the cache has none here, but another process may.
+     *
+     * @param items those of the key
+     */
+    long @Nullable [] dependenciesOf(Object key, long[] items) {
         if (groupings.isEmpty()) {
-            return null;
+            return items.length == 1 ? null : new long[] {NO_GROUPING, items[1]};
         }
-        long[] groups = new long[1 + groupings.size()];
-        groups[0] = grouping;
-        int count = 1;
+        LongStream.Builder all = LongStream.builder().add(grouping);
+        Arrays.stream(items, 1, items.length).forEach(all);
         for (Function<Object, ? extends @Nullable Object> function : groupings) {
             Object group = function.apply(key);
             if (group != null) {
-                groups[count++] = group(group);
+                itemsOfGroup(group).forEach(all);
             }
         }
-        return count == groups.length ? groups : Arrays.copyOf(groups, count);
+        return all.build().toArray();
     }
 
-    /** The item of a key or a {@link KeyGroup}. */
-    long item(Object key) {
-        return key instanceof KeyGroup ? group(key) : hash(key).asKey();
+    /** The items of a key or a {@link KeyGroup}. */
+    LongStream itemsOfAny(Object key) {
+        return key instanceof KeyGroup ? itemsOfGroup(key) : Arrays.stream(itemsOf(textOf(key)));
     }
 
     CacheKeys items(Collection<?> keys) {
-        return Objects.requireNonNull(keys, "the keys are null; to drop all, call invalidateAll()")
-                                .size()
-                        > CacheKeys.ITEMS_MAX
+        Objects.requireNonNull(keys, "the keys are null; to drop all, call invalidateAll()");
+        return keys.size() > CacheKeys.ITEMS_MAX
                 ? CacheKeys.ALL
-                : list(keys.stream().mapToLong(this::item).toArray());
+                : list(keys.stream().flatMapToLong(this::itemsOfAny).toArray());
     }
 
     /** A list with a group also tells by which rules that was named. */
@@ -65,8 +88,8 @@ final class KeyHasher {
         return keys.has(CacheKeys.Kind.GROUP) ? keys.and(CacheKeys.of(grouping)) : keys;
     }
 
-    private static long group(Object name) {
-        return KeyHash.of(textOfGroup(name)).asGroup();
+    private static LongStream itemsOfGroup(Object name) {
+        return spellingsOf(textOfGroup(name)).mapToLong(KeyHash::asGroup);
     }
 
     static String textOfGroup(Object name) {

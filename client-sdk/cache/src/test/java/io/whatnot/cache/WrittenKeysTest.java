@@ -28,9 +28,10 @@ final class WrittenKeysTest extends Processes {
                     .toString();
             assertThat(shop.get(own).orElseThrow().value().bytes())
                     .asHexString()
-                    .isEqualToIgnoringCase("0173475cb40a" + "02ea1762b930" + "034f53cda18c");
+                    .isEqualToIgnoringCase("0173475cb40a" + "02ea1762b930" + "02f23eb67a1f" + "034f53cda18c");
         }
         assertThat(KeyHash.of("größe €")).isEqualTo(new KeyHash(0xea, 0x1762b930));
+        assertThat(KeyHash.of("grosse€")).as("the folded text").isEqualTo(new KeyHash(0xf2, 0x3eb67a1f));
     }
 
     @Test

@@ -2,10 +2,10 @@ package io.whatnot.hibernate.internal.cluster;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.whatnot.cache.internal.Collations;
 import io.whatnot.client.internal.coherence.KeyHash;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.text.Normalizer;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -28,8 +28,6 @@ public final class Hashes {
     public static final long ANY_TABLE = group("any table", "");
 
     public static final long EVERYTHING = KeyHash.UNKNOWN.asGroup();
-
-    private static final Pattern IGNORED = Pattern.compile("[\\p{M}\\p{Cf}\\p{Cc}\\p{Z}]");
 
     /** ASCII, Russian, Chinese and Korean. If a collation takes two such texts for equal, they have the same hash. */
     private static final Pattern COMPARABLE =
@@ -111,9 +109,7 @@ public final class Hashes {
                 || id instanceof LocalDate) {
             return id.toString();
         } else if (id instanceof String || id instanceof Character) {
-            return IGNORED.matcher(Normalizer.normalize(id.toString(), Normalizer.Form.NFKD))
-                    .replaceAll("")
-                    .toUpperCase(Locale.ROOT);
+            return Collations.plain(id.toString());
         } else if (id instanceof Object[] parts) {
             return Arrays.stream(parts).map(Hashes::textOf).collect(Collectors.joining(","));
         } else if (id instanceof BigDecimal number) {
