@@ -272,6 +272,24 @@ final class CachedWritesTest extends TwoInstances {
     }
 
     @Test
+    void aQueryFallsWithATableThatHasNoMapping() {
+        writer.inTransaction(session ->
+                session.createNativeMutationQuery("create table audit (id int)").executeUpdate());
+        Function<Session, Integer> count = session -> session.createSelectionQuery(
+                        "select cast(sql('(select count(*) from audit)') as Integer) from Product where id = 1",
+                        Integer.class)
+                .setCacheable(true)
+                .getSingleResult();
+        assertThat(cached(count)).isZero();
+
+        writer.inTransaction(session -> session.createNativeQuery("insert into audit values (1)", Object.class)
+                .addSynchronizedQuerySpace("audit")
+                .executeUpdate());
+
+        assertThat(reader.fromTransaction(count)).isOne();
+    }
+
+    @Test
     void aWriteLeavesWhatItDoesNotConcern() {
         READS.values().forEach(this::cached);
         setPrice(11);

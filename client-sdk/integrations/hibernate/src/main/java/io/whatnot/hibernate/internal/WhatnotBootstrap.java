@@ -9,6 +9,7 @@ import io.whatnot.hibernate.internal.session.StatementListener;
 import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
+import org.hibernate.Version;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.spi.BootstrapContext;
@@ -46,6 +47,7 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
     @Override
     public void contribute(StandardServiceRegistryBuilder registry) {
         if (isOurName(registry.getSettings().get(CacheSettings.CACHE_REGION_FACTORY))) {
+            requireTested(Version.getVersionString());
             TimestampsCacheFactory timestamps = (cache, region) -> new NoTimestamps(region);
             CoherentRegionFactory regions = new CoherentRegionFactory();
             registry.applySetting(CacheSettings.CACHE_REGION_FACTORY, regions);
@@ -57,6 +59,15 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             CoherentRegionFactory.LOG.warn(
                     "The settings mention Whatnot's second-level cache, but it is not in use. It needs exactly {}=whatnot.",
                     CacheSettings.CACHE_REGION_FACTORY);
+        }
+    }
+
+    /** The cache relies on Hibernate's internals to see writes. A jar without a manifest has no version. */
+    static void requireTested(String version) {
+        if (version.matches("[0-9]+\\..*") && !version.matches("(6\\.6|7)\\..*")) {
+            throw new CacheException("Whatnot's second-level cache works with Hibernate 6.6 and 7, but this is "
+                    + version + ", whose writes it might not see. Use one of these versions, or remove "
+                    + CacheSettings.CACHE_REGION_FACTORY);
         }
     }
 

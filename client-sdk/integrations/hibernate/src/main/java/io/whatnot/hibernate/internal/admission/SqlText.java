@@ -29,7 +29,7 @@ public record SqlText(Set<String> names, boolean writes, boolean locks, boolean 
                     + "|update\\W++(\\w++\\W++){1,7}?set)\\b|[(;]\\s*+(delete\\b|truncate\\s++[^(])");
     private static final Pattern CHANGING = ofWords(
             "(?<![\\w.])(current_(date|time|timestamp|user|setting)|session_user|localtime(stamp)?|sys(date|timestamp)|next\\s++value"
-                    + "|(now|curdate|curtime|getdate|sysdatetime|\\w+_timestamp|utc_\\w+|(\\w+_)?(rand|random|uuid)|newid|nextval)(?=\"?\\s*+\\())\\b"
+                    + "|(now|curdate|curtime|get(utc)?date|sys(utc)?datetime(offset)?|age|\\w+_timestamp|utc_\\w+|(\\w+_)?(rand|random|uuid)|newid|nextval)(?=\"?\\s*+\\())\\b"
                     + "|(?<![\\w@<])@\\w");
     private static final Set<String> PURE = Set.of(
             "and",

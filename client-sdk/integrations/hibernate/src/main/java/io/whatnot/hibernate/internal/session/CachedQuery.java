@@ -85,13 +85,7 @@ public final class CachedQuery {
             return null;
         }
         boolean isNative = context.origin == Origin.NATIVE_QUERY;
-        return new CachedQuery(
-                services,
-                arguments,
-                resultTypesOf(statement),
-                () -> isNative
-                        ? tablesOfNative(tables, sql)
-                        : services.dependents().tablesOf(tables, sql.names()));
+        return new CachedQuery(services, arguments, resultTypesOf(statement), () -> tablesOf(tables, sql, isNative));
     }
 
     private static String subjectOf(JdbcOperation statement) {
@@ -99,9 +93,9 @@ public final class CachedQuery {
         return "the query \"" + (sql.length() <= SHOWN_MAX ? sql : sql.substring(0, SHOWN_MAX) + "...") + "\"";
     }
 
-    /** One that declares no table may read any. Hibernate may have declared those of its result unasked, so any word may be another one. */
-    private static LongStream tablesOfNative(Set<String> declared, SqlText sql) {
-        return declared.isEmpty()
+    /** Any word may be a table, also one without a mapping, as in a formula. A native query that declares none may read any. */
+    private static LongStream tablesOf(Set<String> declared, SqlText sql, boolean isNative) {
+        return isNative && declared.isEmpty()
                 ? LongStream.of(Hashes.ANY_TABLE)
                 : Stream.concat(declared.stream(), sql.names().stream()).mapToLong(Hashes::table);
     }
