@@ -39,7 +39,6 @@
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-spring-boot-starter</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-testing</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>net.ttddyy</groupId><artifactId>datasource-proxy</artifactId></dependency>
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
 
@@ -182,7 +181,6 @@
                     <exclude>META-INF/*LICENSE*</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/NOTICE*</exclude>
-                    <exclude>META-INF/dsproxy.tld</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
@@ -204,7 +202,6 @@
                 <relocation><pattern>io.grpc</pattern><shadedPattern>shaded.whatnot.io.grpc</shadedPattern></relocation>
                 <relocation><pattern>io.netty</pattern><shadedPattern>shaded.whatnot.io.netty</shadedPattern></relocation>
                 <relocation><pattern>io.perfmark</pattern><shadedPattern>shaded.whatnot.io.perfmark</shadedPattern></relocation>
-                <relocation><pattern>net.ttddyy</pattern><shadedPattern>shaded.whatnot.net.ttddyy</shadedPattern></relocation>
                 <relocation><pattern>org.apache.commons.io</pattern><shadedPattern>shaded.whatnot.org.apache.commons.io</shadedPattern></relocation>
                 <relocation><pattern>org.apache.commons.lang3</pattern><shadedPattern>shaded.whatnot.org.apache.commons.lang3</shadedPattern></relocation>
                 <relocation><pattern>org.jctools</pattern><shadedPattern>shaded.whatnot.org.jctools</shadedPattern></relocation>

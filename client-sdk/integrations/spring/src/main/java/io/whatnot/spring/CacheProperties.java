@@ -4,6 +4,7 @@ import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Namespace;
 import io.whatnot.core.model.SubPath;
 import io.whatnot.spring.cache.GroupExpression;
+import io.whatnot.spring.tables.Spelling;
 import io.whatnot.spring.tables.TableCaches;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -118,7 +119,7 @@ record CacheProperties(
         manager.cacheAside(name -> isOn(name, Options::cacheAside));
         if (tables != null) {
             Set<String> withTables = tablesByCache().keySet();
-            manager.guardReads(name -> tables.guardOf(name, withTables.contains(name)));
+            manager.guardReads(name -> tables.guardOf(name, withTables.contains(keyOf(name))));
         }
         Stream.concat(caches.keySet().stream(), moreNames.stream())
                 .filter(name -> !name.isEmpty())
@@ -128,8 +129,18 @@ record CacheProperties(
         return manager;
     }
 
+    /** How the properties spell the name of a cache. Spring Boot drops some characters there, and variables have no case. */
+    String keyOf(String cache) {
+        return caches.containsKey(cache)
+                ? cache
+                : caches.keySet().stream()
+                        .filter(key -> Spelling.isSame(key, cache))
+                        .findFirst()
+                        .orElse(cache);
+    }
+
     private boolean isOn(String name, Function<Options, @Nullable Boolean> option) {
-        Boolean own = option.apply(caches.getOrDefault(name, defaults));
+        Boolean own = option.apply(caches.getOrDefault(keyOf(name), defaults));
         return own != null ? own : Objects.requireNonNullElse(option.apply(defaults), false);
     }
 
@@ -154,10 +165,10 @@ record CacheProperties(
     }
 
     private void applyTo(String name, CoherentCache.Builder<Object> builder) {
-        Options own = caches.get(name);
+        Options own = caches.get(keyOf(name));
         defaults.applyTo(builder, "whatnot.cache.defaults");
         if (own != null) {
-            own.applyTo(builder, "whatnot.cache.caches." + name);
+            own.applyTo(builder, "whatnot.cache.caches." + keyOf(name));
         }
     }
 }

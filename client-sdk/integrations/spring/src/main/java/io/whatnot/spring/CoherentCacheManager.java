@@ -24,7 +24,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -39,8 +38,8 @@ import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
  * Makes Spring's caches {@linkplain CoherentCache coherent}: when an eviction has returned in one process, no process serves a value
  * that was loaded before it. The cache of a name is at {@code /caches/NAME}. Null is a value like any other.
  *
- * <p><b>Only loads store values:</b> {@code @Cacheable}, and the methods of {@link Cache} that take a loader. {@code @CachePut}, {@code
- * put} and {@code putIfAbsent} evict the key in all processes, because nothing proves that their value is the latest; but see {@link #cacheAside}. A call returns,
+ * <p><b>Only loads store values:</b> {@code @Cacheable}, and the methods of {@link Cache} that take a loader. {@code @CachePut} and {@code
+ * put} evict the key in all processes, because nothing proves that their value is the latest, and {@code putIfAbsent} is refused; but see {@link #cacheAside}. A call returns,
  * and its future or publisher completes, when its evictions are done. Reads of futures and publishers never block, so they store
  * nothing until the cache has started. Without Spring Boot, use {@link EnableCoherentCaching}.
  *
@@ -119,7 +118,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
 
     /**
      * Lets the caches with these names be filled by hand. A {@code put} then counts as a load if its thread has missed that key within the
-     * last minute, in the same web request and transaction. The value is stored unless the key was evicted since that miss. Such a put evicts
+     * last minute, in the same web request and transaction. Outside both, the time is two seconds. The value is stored unless the key was evicted since that miss. Such a put evicts
      * nothing in other processes, so call {@code evict} after you have changed the data. Any other put evicts, as in all caches.
      *
      * @throws IllegalStateException if a cache was used already
@@ -268,10 +267,9 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
             CacheAnnotations found = new CacheAnnotations(listable);
             annotations = found;
             if (found.lackAdvice()) {
-                LoggerFactory.getLogger(CoherentCacheManager.class)
-                        .warn("coherent caches don't see when annotated methods begin and end, so beforeInvocation and"
-                                + " reactive transactions can leave stale values. Use @EnableCoherentCaching, or declare a CoherentCacheAdvice in a static"
-                                + " @Bean method and let @EnableCaching use proxies");
+                throw new IllegalStateException("coherent caches don't see when annotated methods begin and end, so"
+                        + " they could keep old values. Use @EnableCoherentCaching, or declare a CoherentCacheAdvice in a"
+                        + " static @Bean method and let @EnableCaching use proxies");
             }
         }
     }

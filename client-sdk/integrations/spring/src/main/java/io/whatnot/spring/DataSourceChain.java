@@ -30,7 +30,16 @@ final class DataSourceChain {
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private boolean routesByKey;
     private boolean routesReads;
-    private boolean keepsOldSnapshots;
+
+    /** Each corrects a pool that hands out connections on which its own statement has begun a transaction. */
+    private final List<Runnable> corrections = new ArrayList<>();
+
+    /** A lambda's method would name the pool's class in its signature. */
+    private static final class Hikari {
+        static Runnable isolationOf(HikariDataSource pool) {
+            return () -> pool.setIsolateInternalQueries(true);
+        }
+    }
 
     private DataSourceChain() {}
 
@@ -51,9 +60,13 @@ final class DataSourceChain {
         return routesByKey;
     }
 
-    /** Whether a pool hands out connections on which its own statement has begun a transaction. */
-    boolean keepsOldSnapshots() {
-        return keepsOldSnapshots;
+    /**
+     * Makes the pools end the transactions of their own statements, whose snapshots would be older than any load.
+     *
+     * @throws IllegalStateException if such a pool has started already
+     */
+    void endOldSnapshots() {
+        corrections.forEach(Runnable::run);
     }
 
     private static boolean has(String type) {
@@ -89,9 +102,11 @@ final class DataSourceChain {
             behind.add(readOnly);
             behind.add(wrapper.getTargetDataSource());
         } else if (HAS_HIKARI && source instanceof HikariDataSource pool) {
-            keepsOldSnapshots |= !pool.isAutoCommit()
+            if (!pool.isAutoCommit()
                     && !pool.isIsolateInternalQueries()
-                    && (pool.getConnectionInitSql() != null || pool.getConnectionTestQuery() != null);
+                    && (pool.getConnectionInitSql() != null || pool.getConnectionTestQuery() != null)) {
+                corrections.add(Hikari.isolationOf(pool));
+            }
             behind.add(pool.getDataSource());
         } else {
             behind.add(unwrap(source));

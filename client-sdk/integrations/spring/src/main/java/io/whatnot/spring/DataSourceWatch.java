@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -25,8 +24,6 @@ final class DataSourceWatch implements BeanPostProcessor, SmartInitializingSingl
     private final List<CoherentCacheManager> managers = new ArrayList<>();
     private boolean routes;
     private boolean routesByKey;
-    private @Nullable String withOldSnapshots;
-    private boolean hasWarnedOfSnapshots;
 
     DataSourceWatch(ConfigurableBeanFactory beans, Environment environment, Replicas replicas) {
         this.beans = beans;
@@ -77,8 +74,13 @@ final class DataSourceWatch implements BeanPostProcessor, SmartInitializingSingl
     private synchronized void add(DataSourceChain chain, String name) {
         routes |= chain.routes();
         routesByKey |= chain.routesByKey();
-        if (withOldSnapshots == null && chain.keepsOldSnapshots()) {
-            withOldSnapshots = name;
+        try {
+            chain.endOldSnapshots();
+        } catch (IllegalStateException hasStarted) {
+            throw new WrongPropertyException(
+                    "the pool of the data source \"" + name
+                            + "\" has no auto-commit, and leaves the transaction of its connectionInitSql or connectionTestQuery open, so Spring's caches would keep the values of its old snapshot",
+                    "Call setIsolateInternalQueries(true) on its HikariConfig, before the pool starts.");
         }
         if (!managers.isEmpty()) {
             adapt();
@@ -93,13 +95,6 @@ final class DataSourceWatch implements BeanPostProcessor, SmartInitializingSingl
                 .ifPresent(lag -> managers.forEach(manager -> manager.defaultReplicaLag(lag)));
         if (routesByKey) {
             replicas.warnOfTenants();
-        }
-        if (withOldSnapshots != null && !hasWarnedOfSnapshots) {
-            hasWarnedOfSnapshots = true;
-            LoggerFactory.getLogger(CoherentCacheManager.class)
-                    .warn(
-                            "The pool of the data source \"{}\" has no auto-commit, and leaves the transaction of its connectionInitSql or connectionTestQuery open. So a transaction can read an older snapshot, and Spring's caches would keep its old values. Set isolateInternalQueries of that pool, as with spring.datasource.hikari.isolate-internal-queries=true.",
-                            withOldSnapshots);
         }
     }
 }

@@ -116,8 +116,13 @@ public record ElasticProperties(
     }
 
     /** Whether the process will halt as soon as its beans exist, as it does to record a class archive. */
+    static boolean exitsOnRefresh() {
+        return ON_REFRESH.equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
+    }
+
+    /** The same, and logs that. */
     static boolean isTrainingRun() {
-        boolean isTraining = ON_REFRESH.equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
+        boolean isTraining = exitsOnRefresh();
         if (isTraining) {
             LoggerFactory.getLogger(ElasticProperties.class)
                     .info("This is a training run (spring.context.exit), so Whatnot joins no cluster.");

@@ -12,11 +12,12 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.ClassUtils;
 
-/** Names what the application has set up for another cache, because a lost expiry would leave old values without any sign. */
+/** Names what the application has set up for another cache, and refuses a manager that takes the place of ours. */
 final class FormerCacheSettings implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(CoherentCacheManager.class);
 
@@ -54,9 +55,7 @@ final class FormerCacheSettings implements SmartInitializingSingleton {
     @Override
     public void afterSingletonsInstantiated() {
         if (beans.getBeanNamesForType(CoherentCacheManager.class, false, false).length == 0) {
-            LOG.warn(
-                    "whatnot.cache.enabled is true, but the application defines its own CacheManager {}. Its caches are not coherent unless it uses a CoherentCacheManager; remove that bean to get one.",
-                    List.of(beans.getBeanNamesForType(CacheManager.class, false, false)));
+            refuseOtherManagers();
             return;
         }
         Set<String> found = new TreeSet<>();
@@ -77,6 +76,17 @@ final class FormerCacheSettings implements SmartInitializingSingleton {
                     "Coherent caches ignore {}. Move any expiry and size from there to whatnot.cache.defaults.expire-after-write and whatnot.cache.defaults.maximum-size, or to whatnot.cache.caches.NAME. Hibernate's regions need their own, spring.jpa.properties.hibernate.cache.whatnot.expire_after_write and .maximum_size. Then remove what nothing else uses.",
                     String.join(", ", found));
         }
+    }
+
+    private void refuseOtherManagers() {
+        beans.getBeansOfType(CacheManager.class, false, false).forEach((name, manager) -> {
+            if (!(manager instanceof NoOpCacheManager)) {
+                throw new WrongPropertyException(
+                        "whatnot.cache.enabled is true, but the application defines its own CacheManager \"" + name
+                                + "\", whose caches are not coherent",
+                        "Remove that bean. If it uses a CoherentCacheManager, make that a bean too. To keep your caches as they are, set whatnot.cache.enabled=false.");
+            }
+        });
     }
 
     private boolean configuresAnotherCache(String bean) {

@@ -59,7 +59,7 @@ class TablesConfiguration {
                         "Set whatnot.cache.caches[NAME].tables in a file or in SPRING_APPLICATION_JSON.");
             }
         }
-        return new TablesStart(caches, lists, beans);
+        return new TablesStart(caches, properties, WhatnotCacheAutoConfiguration.declaredNames(environment), beans);
     }
 
     /** For its meters, Spring Boot reads a field of the pool, which a proxy does not have. */

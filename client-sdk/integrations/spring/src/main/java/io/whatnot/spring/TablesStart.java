@@ -1,23 +1,23 @@
 package io.whatnot.spring;
 
 import io.whatnot.client.NamespaceManager;
-import io.whatnot.spring.cache.Adapter;
 import io.whatnot.spring.cache.CacheAnnotations;
 import io.whatnot.spring.cache.NamedCache;
 import io.whatnot.spring.tables.Spelling;
 import io.whatnot.spring.tables.TableCaches;
 import io.whatnot.spring.tables.TableName;
 import io.whatnot.spring.tables.WrongTableException;
-import java.sql.SQLException;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
@@ -32,18 +32,27 @@ final class TablesStart implements SmartInitializingSingleton {
     private static final String OR_BY_HAND = ", or remove the property and evict by hand.";
 
     private final TableCaches caches;
+    private final CacheProperties properties;
     private final Map<String, List<String>> lists;
+    private final List<String> declaredNames;
     private final ConfigurableListableBeanFactory beans;
 
-    TablesStart(TableCaches caches, Map<String, List<String>> lists, ConfigurableListableBeanFactory beans) {
+    /** @param declaredNames those of caches that no annotation may have */
+    TablesStart(
+            TableCaches caches,
+            CacheProperties properties,
+            List<String> declaredNames,
+            ConfigurableListableBeanFactory beans) {
         this.caches = caches;
-        this.lists = lists;
+        this.properties = properties;
+        this.lists = properties.tablesByCache();
+        this.declaredNames = declaredNames;
         this.beans = beans;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (lists.isEmpty()) {
+        if (lists.isEmpty() || ElasticProperties.exitsOnRefresh()) {
             return;
         }
         refuseJta();
@@ -53,10 +62,18 @@ final class TablesStart implements SmartInitializingSingleton {
             refuseTablesOf(CachedTables.ofHibernate(
                     beans)); // it also waits for a schema that Hibernate creates in the background
         }
+        Set<String> used = new LinkedHashSet<>(new CacheAnnotations(beans).cacheNames());
+        used.addAll(declaredNames);
+        refuseMisspelledCaches(used);
         Map<NamedCache, List<String>> byCache = new LinkedHashMap<>();
-        lists.forEach((name, tables) -> byCache.put(manager.named(name), tables));
+        Stream.concat(lists.keySet().stream(), used.stream()).forEach(name -> {
+            List<String> tables = lists.get(properties.keyOf(name));
+            if (tables != null) {
+                byCache.put(manager.named(name), tables);
+            }
+        });
         try {
-            if (!caches.start(byCache, database.getBeanInstance())) {
+            if (!caches.start(byCache, beginningWith(database.getBeanName()))) {
                 throw new WrongPropertyException(
                         property() + " is set, but the cache can't see the statements of the DataSource \""
                                 + database.getBeanName() + "\", which may have been created too early",
@@ -65,12 +82,15 @@ final class TablesStart implements SmartInitializingSingleton {
             }
         } catch (WrongTableException e) {
             throw new WrongPropertyException(e.problem(), e.action());
-        } catch (SQLException e) {
-            throw new IllegalStateException(
-                    property() + " is set, but the tables of the database can't be looked up: " + e.getMessage(), e);
         }
         closeClientAfterUsersOf(database.getBeanName());
-        warnOfMisspelledCaches();
+    }
+
+    private List<Supplier<DataSource>> beginningWith(String primary) {
+        return Stream.concat(Stream.of(primary), Stream.of(beans.getBeanNamesForType(DataSource.class, false, false)))
+                .distinct()
+                .<Supplier<DataSource>>map(name -> () -> beans.getBean(name, DataSource.class))
+                .toList();
     }
 
     private String property() {
@@ -152,19 +172,22 @@ final class TablesStart implements SmartInitializingSingleton {
         return found;
     }
 
-    /** The cache that was meant would never be evicted. Spring Boot also drops characters such as colons from the names of properties. */
-    private void warnOfMisspelledCaches() {
-        Set<String> used = new CacheAnnotations(beans).cacheNames();
+    /** The cache that was meant would never be evicted. */
+    private void refuseMisspelledCaches(Set<String> used) {
+        Set<String> keys = used.stream().map(properties::keyOf).collect(Collectors.toSet());
         for (String listed : lists.keySet()) {
-            used.stream()
-                    .filter(name -> !used.contains(listed) && !lists.containsKey(name))
-                    .min(Comparator.comparingInt(name -> Spelling.distance(listed, name)))
-                    .ifPresent(name -> Adapter.LOG.warn(
-                            "No annotation names the cache of {}. Unless your code asks the CacheManager for \"{}\", that list has no effect. If you have meant the cache \"{}\", write whatnot.cache.caches[{}].tables.",
-                            propertyOf(listed),
-                            listed,
-                            name,
-                            name));
+            for (String name : used) {
+                if (!keys.contains(listed)
+                        && !lists.containsKey(properties.keyOf(name))
+                        && Spelling.isSimilar(listed, name)) {
+                    throw new WrongPropertyException(
+                            propertyOf(listed) + " is set, but the annotations name only the similar cache \"" + name
+                                    + "\", which no change of these tables would evict",
+                            "Write whatnot.cache.caches[" + name
+                                    + "].tables. If your code does ask the CacheManager for \"" + listed
+                                    + "\", add that name to spring.cache.cache-names.");
+                }
+            }
         }
     }
 }

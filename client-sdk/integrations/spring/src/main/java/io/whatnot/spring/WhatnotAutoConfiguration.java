@@ -107,7 +107,7 @@ public class WhatnotAutoConfiguration {
     static SmartInitializingSingleton whatnotCacheCheck(Environment environment, ListableBeanFactory beans) {
         return () -> {
             WhatnotCacheAutoConfiguration.requireBuiltIn(environment, beans);
-            WhatnotCacheAutoConfiguration.warnOfIgnoredTables(environment);
+            WhatnotCacheAutoConfiguration.requireEnabled(environment);
         };
     }
 

@@ -6,7 +6,7 @@ import io.whatnot.spring.tables.TableCaches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -29,7 +29,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Makes a {@link CoherentCacheManager} if {@code whatnot.cache.enabled} is true, unless the application has its own manager or sets
+ * Makes a {@link CoherentCacheManager} if {@code whatnot.cache.enabled} is true, unless the application declares one or sets
  * {@code spring.cache.type=none}. Spring Boot then makes none.
  */
 @AutoConfiguration(
@@ -75,6 +75,12 @@ public class WhatnotCacheAutoConfiguration {
         }
     }
 
+    static List<String> declaredNames(Environment environment) {
+        return Binder.get(environment)
+                .bind("spring.cache.cache-names", Bindable.listOf(String.class))
+                .orElseGet(List::of);
+    }
+
     /** The names of the caches with that option. It needs no optional module. */
     static List<String> cachesWithTables(Environment environment) {
         List<String> names = new ArrayList<>();
@@ -96,14 +102,21 @@ public class WhatnotCacheAutoConfiguration {
         }
     }
 
-    /** The application has no evictions of its own for such a cache. */
-    static void warnOfIgnoredTables(Environment environment) {
-        if (!isEnabledIn(environment)
-                && !isTurnedOff(environment)
-                && !cachesWithTables(environment).isEmpty()) {
-            LoggerFactory.getLogger(WhatnotCacheAutoConfiguration.class)
-                    .warn(
-                            "A cache below whatnot.cache.caches lists tables, but whatnot.cache.enabled is not true, so no change of these tables evicts anything. Set whatnot.cache.enabled=true, or turn caching off with spring.cache.type=none.");
+    /** Spring Boot would use local caches. Those that list tables have no evictions at all, so they are refused even after a "false". */
+    static void requireEnabled(Environment environment) {
+        if (isEnabledIn(environment) || isTurnedOff(environment)) {
+            return;
+        }
+        Binder binder = Binder.get(environment);
+        boolean isForgotten =
+                !binder.bind("whatnot.cache.enabled", Boolean.class).isBound()
+                        && Stream.of("whatnot.cache.defaults", "whatnot.cache.caches")
+                                .anyMatch(name -> binder.bind(name, Bindable.mapOf(String.class, Object.class))
+                                        .isBound());
+        if (isForgotten || !cachesWithTables(environment).isEmpty()) {
+            throw new WrongPropertyException(
+                    "whatnot.cache has options of coherent caches, but whatnot.cache.enabled is not true, so Spring's caches would keep old values",
+                    "Set whatnot.cache.enabled=true, or turn caching off with spring.cache.type=none.");
         }
     }
 
@@ -141,12 +154,7 @@ public class WhatnotCacheAutoConfiguration {
                         "whatnot.cache.enabled is true, but whatnot.namespace is not set",
                         "Set the same namespace in all instances, such as whatnot.namespace=shop.");
             });
-            return properties.managerIn(
-                    given,
-                    Binder.get(environment)
-                            .bind("spring.cache.cache-names", Bindable.listOf(String.class))
-                            .orElseGet(List::of),
-                    tables.getIfAvailable());
+            return properties.managerIn(given, declaredNames(environment), tables.getIfAvailable());
         }
     }
 

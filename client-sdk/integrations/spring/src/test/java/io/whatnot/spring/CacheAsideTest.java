@@ -2,12 +2,14 @@ package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.spring.cache.RequestStart;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cache.Cache;
 
 /** Caches that are filled by a get and a put. */
+@SuppressWarnings("try") // a request only has to be open
 final class CacheAsideTest extends TableInstances {
     private static final String OPTION = "whatnot.cache.caches.rights.cache-aside=true";
 
@@ -21,8 +23,10 @@ final class CacheAsideTest extends TableInstances {
 
     @Test
     void aPutAfterAMissIsALoad() {
-        own.get("key");
-        instance.cache("rights").put("key", "loaded");
+        try (RequestStart request = new RequestStart()) {
+            own.get("key");
+            instance.cache("rights").put("key", "loaded");
+        }
 
         assertThat(own.get("key", String.class)).isEqualTo("loaded");
         assertThat(other.get("key", String.class)).isEqualTo("other");
@@ -30,10 +34,12 @@ final class CacheAsideTest extends TableInstances {
 
     @Test
     void itIsNotStoredIfTheKeyWasWrittenSinceTheFirstMiss() {
-        own.get("key");
-        other.evict("key");
-        own.get("key");
-        own.putIfAbsent("key", "old");
+        try (RequestStart request = new RequestStart()) {
+            own.get("key");
+            other.evict("key");
+            own.get("key");
+            own.putIfAbsent("key", "old");
+        }
 
         assertThat(own.get("key")).isNull();
         assertThat(instance.unstored("rights")).isEqualTo(Map.of("written", 1L));
@@ -54,6 +60,16 @@ final class CacheAsideTest extends TableInstances {
 
         assertThat(own.get("key", String.class)).isEqualTo("committed");
         assertThat(instance.unstored("rights")).isEqualTo(Map.of("rolled-back", 1L));
+    }
+
+    @Test
+    void outsideRequestsAndTransactionsAMissIsSoonForgotten() throws InterruptedException {
+        own.get("key");
+        Thread.sleep(2_100);
+
+        own.put("key", "changed by the next job of this thread");
+
+        assertThat(other.get("key")).isNull();
     }
 
     @Test

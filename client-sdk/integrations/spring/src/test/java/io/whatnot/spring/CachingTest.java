@@ -189,13 +189,10 @@ final class CachingTest {
         }
 
         @Test
-        void putIfAbsentReturnsAValueOrEvicts() {
-            b.read(KEY, "old");
-            assertThat(b.products().putIfAbsent(KEY, "x"))
-                    .extracting(Cache.ValueWrapper::get)
-                    .isEqualTo("old");
-            assertThat(a.products().putIfAbsent(KEY, "x")).isNull();
-            assertThat(b.read(KEY, "new")).isEqualTo("new");
+        void putIfAbsentIsRefusedBecauseItCannotTellWhoIsFirst() {
+            assertThatThrownBy(() -> a.products().putIfAbsent(KEY, "x"))
+                    .isInstanceOf(UnsupportedOperationException.class)
+                    .hasMessageContainingAll("\"products\"", "get(key, loader)", "ifAbsent");
         }
 
         @Test

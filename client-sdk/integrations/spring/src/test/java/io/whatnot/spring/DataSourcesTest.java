@@ -46,7 +46,6 @@ import org.springframework.util.ReflectionUtils;
 final class DataSourcesTest {
     private static final String ASSUMED = "assume replicas that lag by up to 5 s";
     private static final String TENANTS = "tenants share entries";
-    private static final String SNAPSHOTS = "isolate-internal-queries=true";
     private static final String OF_UNIT = "hibernate.cache.whatnot.replica_lag";
 
     private final ApplicationContextRunner application = new ApplicationContextRunner()
@@ -125,7 +124,9 @@ final class DataSourcesTest {
     private static boolean keepsOldSnapshots(Consumer<HikariDataSource> change) {
         HikariDataSource pool = poolWithOldSnapshots();
         change.accept(pool);
-        return DataSourceChain.of(List.of(lazy(router(pool)))).keepsOldSnapshots();
+        boolean wasIsolated = pool.isIsolateInternalQueries();
+        DataSourceChain.of(List.of(lazy(router(pool)))).endOldSnapshots();
+        return pool.isIsolateInternalQueries() != wasIsolated;
     }
 
     // ---- Spring's caches
@@ -141,7 +142,7 @@ final class DataSourcesTest {
                     assertThat(stores(context, "named")).isFalse();
                     assertThat(stores(context, "later")).isFalse();
                     assertThat(stores(context, "primary")).isTrue();
-                    assertThat(log).doesNotContain(ASSUMED, TENANTS, SNAPSHOTS);
+                    assertThat(log).doesNotContain(ASSUMED, TENANTS);
                 });
     }
 
@@ -187,21 +188,33 @@ final class DataSourcesTest {
     }
 
     @Test
-    void aPoolWithOldSnapshotsIsNamedOnceIfSpringsCachesAreOn(CapturedOutput log) {
+    void aPoolWithOldSnapshotsIsCorrectedIfSpringsCachesAreOn() {
         application
                 .withBean("pool", DataSource.class, DataSourcesTest::poolWithOldSnapshots)
-                .run(context -> {
-                    assertThat(context).hasNotFailed();
-                    assertThat(log).doesNotContain(SNAPSHOTS);
-                });
+                .run(context -> assertThat(
+                                context.getBean(HikariDataSource.class).isIsolateInternalQueries())
+                        .isFalse());
         enabled.withBean("pool", DataSource.class, DataSourcesTest::poolWithOldSnapshots)
-                .withBean("second", DataSource.class, DataSourcesTest::poolWithOldSnapshots)
                 .run(context -> {
-                    assertThat(log).containsOnlyOnce(SNAPSHOTS).contains("data source \"pool\"");
-                    assertThat(context.getBean("pool", HikariDataSource.class).getHikariPoolMXBean())
+                    HikariDataSource pool = context.getBean(HikariDataSource.class);
+                    assertThat(pool.isIsolateInternalQueries()).isTrue();
+                    assertThat(pool.getHikariPoolMXBean())
                             .as("the pool has not started")
                             .isNull();
                 });
+    }
+
+    @Test
+    void oneThatHasStartedIsRefused() {
+        HikariDataSource settings = poolWithOldSnapshots();
+        settings.setJdbcUrl("jdbc:h2:mem:");
+        settings.setConnectionInitSql("select 1");
+        try (HikariDataSource started = new HikariDataSource(settings)) {
+            enabled.withBean("pool", DataSource.class, () -> started)
+                    .run(context -> assertThat(context)
+                            .getFailure()
+                            .hasStackTraceContaining("setIsolateInternalQueries(true)"));
+        }
     }
 
     private static Cache cache(ApplicationContext context, String name) {

@@ -6,19 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.WhatnotException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -169,6 +173,59 @@ final class FollowedTablesTest extends TableInstances {
                             .isCompletedWithValue("old"))
                     .join();
         }
+    }
+
+    @Test
+    void aWriteWithAResultEvictsAgainWhenItsStatementCloses() throws SQLException {
+        try (Connection connection = writer.database.getConnection()) {
+            try (Statement statement = connection.createStatement()) {
+                statement.executeQuery("select * from final table (" + RENAME + ")");
+                reader.roles.find(() -> "before a streaming driver has committed");
+                assertThat(reader.hasHit()).isTrue();
+            }
+
+            assertAllRead("new/1");
+        }
+    }
+
+    @Test
+    void theLaterResultsOfATextAreReadBeforeThatEviction() {
+        DataSource streaming = changing(
+                (DataSource) new DriverManagerDataSource(url),
+                "getConnection",
+                connection -> changing(
+                        connection,
+                        "createStatement",
+                        statement -> changing(statement, "getMoreResults", hasMore -> {
+                            otherProgram.update(RENAME); // as if the server had only now come to that statement
+                            return hasMore;
+                        })));
+        TableInstance other = start(context -> context.registerBean(DataSource.class, () -> streaming));
+
+        other.jdbc.execute("select 1; update role set name = name");
+
+        assertAllRead("new/1");
+    }
+
+    @Test
+    void theTextsInTheBatchOfAPreparedStatementCount() throws SQLException {
+        PreparedStatement lenient = (PreparedStatement) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {PreparedStatement.class},
+                (proxy, method, arguments) -> null);
+        DataSource mysql = changing(
+                (DataSource) new DriverManagerDataSource(url),
+                "getConnection",
+                connection -> changing(connection, "prepareStatement", statement -> lenient));
+        TableInstance other = start(context -> context.registerBean(DataSource.class, () -> mysql));
+
+        try (Connection connection = other.database.getConnection();
+                PreparedStatement statement = connection.prepareStatement("insert into audit values (?)")) {
+            statement.addBatch(RENAME);
+            statement.executeBatch();
+        }
+
+        assertThat(reader.hasHit()).isFalse();
     }
 
     @Test

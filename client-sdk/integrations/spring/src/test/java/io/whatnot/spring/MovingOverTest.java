@@ -35,6 +35,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -206,9 +207,11 @@ final class MovingOverTest {
     }
 
     @Test
-    void soIsAManagerOfItsOwn(CapturedOutput log) {
+    void aManagerOfItsOwnIsRefusedUnlessItCachesNothing() {
+        enabled.withBean("own", CacheManager.class, ConcurrentMapCacheManager::new)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("its own CacheManager \"own\""));
         enabled.withBean("own", CacheManager.class, NoOpCacheManager::new)
-                .run(context -> assertThat(log).contains("its own CacheManager [own]"));
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     record NeedsJCache(javax.cache.CacheManager manager) {}

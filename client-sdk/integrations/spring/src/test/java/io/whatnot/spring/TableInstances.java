@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -36,6 +39,16 @@ abstract class TableInstances {
     TableInstance start(Consumer<AnnotationConfigApplicationContext> more, String... properties) {
         started.add(new TableInstance(cluster.client("instance-" + started.size()), url, more, properties));
         return started.get(started.size() - 1);
+    }
+
+    /** Lets one method of an object return what the function makes of its result. */
+    static <T> T changing(T target, String method, UnaryOperator<Object> change) {
+        ProxyFactory proxy = new ProxyFactory(target);
+        proxy.addAdvice((MethodInterceptor)
+                call -> call.getMethod().getName().equals(method) ? change.apply(call.proceed()) : call.proceed());
+        @SuppressWarnings("unchecked")
+        T changed = (T) proxy.getProxy();
+        return changed;
     }
 
     @AfterEach

@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.baomidou.dynamic.datasource.tx.ConnectionProxy;
 import com.zaxxer.hikari.HikariDataSource;
@@ -13,7 +14,10 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
+import org.h2.jdbc.JdbcConnection;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.junit.jupiter.api.Test;
@@ -27,6 +31,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -266,14 +271,115 @@ final class TablesStartTest extends TableInstances {
     }
 
     @Test
-    void theLogWarnsOfAListThatHasNoEffect(CapturedOutput log) {
+    void optionsThatWouldHaveNoEffectStopTheStart() {
         withTables
                 .withPropertyValues("whatnot.cache.enabled=false")
-                .run(context -> assertThat(log).contains("lists tables, but whatnot.cache.enabled is not true"));
-        withTables
-                .withUserConfiguration(CachingInstance.Caching.class, CachingInstance.Catalog.class)
-                .withPropertyValues("whatnot.cache.caches.Product.tables=audit")
-                .run(context -> assertThat(log).containsOnlyOnce("write whatnot.cache.caches[products].tables"));
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("enabled is not true"));
+        ApplicationContextRunner catalog =
+                withTables.withUserConfiguration(CachingInstance.Caching.class, CachingInstance.Catalog.class);
+        ApplicationContextRunner misspelled = catalog.withPropertyValues("whatnot.cache.caches.Product.tables=audit");
+        misspelled.run(context ->
+                assertThat(context).getFailure().hasMessageContaining("whatnot.cache.caches[products].tables"));
+        misspelled
+                .withPropertyValues("spring.cache.cache-names=Product")
+                .run(context -> assertThat(context).hasNotFailed());
+        catalog.run(
+                context -> assertThat(context).as("no name is similar to roles").hasNotFailed());
+    }
+
+    static class UserRoles {
+        @Cacheable("sys:userRoles")
+        public String find(Supplier<String> body) {
+            return body.get();
+        }
+    }
+
+    @Test
+    void theNameOfACacheMatchesWhateverItsCaseAndPunctuation() {
+        String list = "whatnot.cache.caches.sys-user-roles.tables=role";
+        TableInstance reader = start(context -> context.registerBean(UserRoles.class), list);
+        TableInstance writer = start(context -> context.registerBean(UserRoles.class), list);
+        Supplier<String> load = reader::uncached;
+        reader.context.getBean(UserRoles.class).find(load);
+        assertThat(reader.cache("sys:userRoles").get(load)).isNotNull();
+
+        writer.jdbc.update("update role set name = 'new'");
+
+        assertThat(reader.context.getBean(UserRoles.class).find(load)).isEqualTo("new/1");
+    }
+
+    @Test
+    void anotherSpellingThatOnlyTheCodeKnowsStoresNothing() {
+        TableInstance instance = start();
+
+        instance.cache("ROLES").get("key", instance::uncached);
+
+        assertThat(instance.unstored("ROLES")).isEqualTo(Map.of("other-spelling", 1L));
+    }
+
+    @Test
+    void aDatabaseThatIsDownAtTheStartIsLookedUpWithItsFirstConnection() {
+        TableInstance running = start();
+        running.role();
+        DriverManagerDataSource source = new DriverManagerDataSource("jdbc:none:");
+        TableInstance late = start(context -> context.registerBean(DataSource.class, () -> source));
+        late.cache("roles").get("key", () -> "guessed");
+        assertThat(late.hasHit()).isFalse();
+
+        source.setUrl(url);
+        late.jdbc.update("delete from org");
+
+        assertThat(running.role()).isEqualTo("old/");
+        late.role();
+        assertThat(late.hasHit()).isTrue();
+    }
+
+    @Test
+    void aTableMayBeInASecondDataSource() {
+        TableInstance instance = start(context -> {
+            context.registerBean(
+                    "first",
+                    DataSource.class,
+                    () -> new DriverManagerDataSource("jdbc:h2:mem:"),
+                    bean -> bean.setPrimary(true));
+            context.registerBean("second", DataSource.class, () -> new DriverManagerDataSource(url));
+        });
+        instance.roles.find(() -> "old");
+        assertThat(instance.hasHit()).isTrue();
+
+        new JdbcTemplate(instance.context.getBean("second", DataSource.class)).update("delete from org");
+
+        assertThat(instance.hasHit()).isFalse();
+    }
+
+    @Test
+    void aMaterializedViewIsATable() {
+        UnaryOperator<Object> asPostgresql = type -> "VIEW".equals(type) ? "MATERIALIZED VIEW" : type;
+        UnaryOperator<Object> metadata =
+                data -> changing(data, "getTables", rows -> changing(rows, "getString", asPostgresql));
+        DataSource source = changing(
+                (DataSource) new DriverManagerDataSource(url),
+                "getConnection",
+                connection -> changing(connection, "getMetaData", metadata));
+        TableInstance instance =
+                start(context -> context.registerBean(DataSource.class, () -> source), TABLES + "=role_names");
+        instance.roles.find(() -> "old");
+        assertThat(instance.hasHit()).isTrue();
+
+        instance.jdbc.execute("alter view role_names recompile"); // in place of a REFRESH
+
+        assertThat(instance.hasHit()).isFalse();
+    }
+
+    @Test
+    void thePoolCanEvictAConnection() throws SQLException {
+        HikariDataSource pool = start().context.getBean(HikariDataSource.class);
+        Connection connection = pool.getConnection();
+        Connection physical = connection.unwrap(JdbcConnection.class);
+
+        pool.evictConnection(connection);
+
+        await().until(physical::isClosed);
     }
 
     record Migration(DataSource database, String sql) implements InitializingBean {
@@ -283,16 +389,30 @@ final class TablesStartTest extends TableInstances {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"delete from org, false", "update org set name = null, true", "set @role = 1, true"})
-    void aMigrationEvictsWhenTheClusterIsThere(String sql, boolean keepsEntries) {
+    private TableInstance migrate(String sql) {
+        return start(context ->
+                context.registerBean(Migration.class, () -> new Migration(context.getBean(DataSource.class), sql)));
+    }
+
+    @Test
+    void aMigrationHasEvictedWhenTheStartEnds() {
         TableInstance running = start();
         running.role();
 
-        start(context ->
-                context.registerBean(Migration.class, () -> new Migration(context.getBean(DataSource.class), sql)));
+        migrate("delete from org");
 
-        assertThat(running.hasHit()).isEqualTo(keepsEntries);
+        assertThat(running.hasHit()).isFalse();
+    }
+
+    @Test
+    void aToolThatFindsNothingToDoEvictsForAnEarlierStartThatHasFailed() {
+        TableInstance running = start();
+        running.role();
+        otherProgram.update("update role set name = 'new'");
+
+        migrate("select count(*) from audit");
+
+        await().until(() -> running.role().equals("new/1"));
     }
 
     static final class Farewell implements DisposableBean {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
+import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.support.SimpleValueWrapper;
 
@@ -211,6 +212,12 @@ final class CacheHandle implements Cache {
     /** Its own miss must not count, because the value was there before it. */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+        if (cache.cacheAside() == null) {
+            throw new UnsupportedOperationException(
+                    "putIfAbsent of the cache \"" + getName() + "\" would tell every caller"
+                            + " that it was first, because a coherent cache shares no values. To fill the cache, use"
+                            + " get(key, loader). To find out who is first, put an element of the namespace with ifAbsent()");
+        }
         ValueWrapper present = read(key, cache.entries().lookup(key), cache.scope());
         if (present == null) {
             put(key, value);

@@ -110,7 +110,7 @@ public final class NamedCache {
         return loadQueue;
     }
 
-    /** A put by hand has found no miss. With cache-aside, that is how a change is written through. */
+    /** A put by hand has found no miss. With cache-aside, that is no mistake to warn of. */
     void putHasEvicted() {
         if (cacheAside != null) {
             return;
@@ -118,8 +118,8 @@ public final class NamedCache {
         core.adapted().counts().unstored.count(SpringReason.PUT_BY_HAND);
         if (!hasWarnedOfPut.getAndSet(true)) {
             Adapter.LOG.warn(
-                    "the cache \"{}\" stores only what it has loaded. Its put and putIfAbsent evict the key and store"
-                            + " nothing, so putIfAbsent can't tell who was first. Use @Cacheable or get(key, loader)."
+                    "the cache \"{}\" stores only what it has loaded. Its put evicts the key and stores"
+                            + " nothing. Use @Cacheable or get(key, loader)."
                             + " If your code gets, loads and puts, set whatnot.cache.caches.{}.cache-aside=true, or call"
                             + " cacheAside of the CoherentCacheManager. Keep data that has no other source in elements of"
                             + " the namespace",

@@ -19,8 +19,14 @@ public enum SpringReason implements Reason {
             "its transaction ran inside one of another manager, whose uncommitted changes it may show. Call the cached method outside of one of them"),
     REACTIVE_TRANSACTION(
             true, "the age of a reactive transaction is not known. Call the cached method outside of the transaction"),
+    OTHER_SPELLING(
+            true,
+            "its list of tables spells its name differently, and no annotation has that name, so other instances would not evict it. Put its exact name into the brackets of whatnot.cache.caches[NAME].tables"),
     OTHER_SCOPE(false, "its future or Mono was completed in another transaction or session"),
     STARTING(false, "the cache's tables had not been looked up yet"),
+    MISSING_TABLE(
+            true,
+            "no database that this instance has reached so far has all of its tables. If that lasts, correct the names in its list"),
 
     // The log has the first case of these.
     PUT_BY_HAND(false, "put only evicts, unless the cache has the option cache-aside"),

@@ -2,20 +2,10 @@ package io.whatnot.spring.tables;
 
 import io.whatnot.cache.internal.UnknownOutcome;
 import io.whatnot.spring.cache.Adapter;
-import io.whatnot.spring.cache.NamedCache;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
-import net.ttddyy.dsproxy.ExecutionInfo;
-import net.ttddyy.dsproxy.QueryInfo;
-import net.ttddyy.dsproxy.listener.MethodExecutionContext;
-import net.ttddyy.dsproxy.listener.MethodExecutionListener;
-import net.ttddyy.dsproxy.listener.QueryExecutionListener;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * which includes failures and rollbacks, because some tables have no transactions. It goes by the connection and not by Spring's
  * transaction: a write in an {@code afterCommit} callback is committed only when that connection is reset.
  */
-final class ConnectionListener implements QueryExecutionListener, MethodExecutionListener {
+final class ConnectionListener {
     /** The class of SQL states for a server that can't serve now. */
     private static final String REFUSED = "57000";
 
@@ -41,7 +31,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
     private boolean hasEarlyWrites;
 
     private boolean hasWrittenInTransaction;
-    private boolean sendsAfterStatement;
+    private boolean hasUnfinishedWrite;
     private boolean isHandedOver;
     private boolean commitsBySwitch;
 
@@ -62,36 +52,19 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
 
     // ---- statements
 
-    @Override
-    public void beforeQuery(ExecutionInfo execution, List<QueryInfo> queries) {
-        try {
-            try {
-                begin(execution, queries);
-            } catch (RuntimeException refusal) {
-                if (execution.isBatch()) {
-                    // The proxy has forgotten it, so a second try would be unseen.
-                    execution.getStatement().clearBatch();
-                }
-                throw failure(refusal, REFUSED);
-            }
-        } catch (SQLException e) {
-            throw sneaky(e);
-        }
+    Effect effectOf(String sql) {
+        return all.effectOf(sql);
     }
 
-    private void begin(ExecutionInfo execution, List<QueryInfo> queries) throws SQLException {
-        Set<NamedCache> written = Set.of();
-        boolean mayCommit = false;
-        boolean isWrite = false;
-        for (String sql : textsOf(execution, queries)) {
-            Effect effect = all.effectOf(sql);
-            written = written.containsAll(effect.written()) ? written : union(written, effect.written());
-            mayCommit |= effect.mayCommit();
-            isWrite |= effect.isEarlyWrite() || !effect.written().isEmpty();
-            hasEarlyWrites |= effect.isEarlyWrite();
-            mayIgnoreAutoCommit |= effect.mayBegin();
-            noteReads(effect, execution.getStatement());
-        }
+    /**
+     * Returns whether the statement may commit a change, so that {@link #afterWrite} must follow it.
+     *
+     * @throws SQLException if it is refused
+     */
+    boolean beforeStatement(Effect effect, Statement statement) throws SQLException {
+        hasEarlyWrites |= effect.isEarlyWrite();
+        mayIgnoreAutoCommit |= effect.mayBegin();
+        noteReads(effect, statement);
         boolean isAutoCommit = connection.getAutoCommit();
         if (!isAutoCommit || mayIgnoreAutoCommit) {
             if (beganNanos == null) {
@@ -99,26 +72,14 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
             }
             all.activity().joins(this);
         }
-        hasWrittenInTransaction |= !isAutoCommit && !written.isEmpty();
-        sendsAfterStatement = mayCommit || (isAutoCommit && isWrite);
-        writes.addChecked(written, sendsAfterStatement);
-    }
-
-    /** MySQL's prepared statements also run a text that they are given. */
-    private static List<String> textsOf(ExecutionInfo execution, List<QueryInfo> queries) {
-        Object[] arguments = execution.getMethodArgs();
-        if (arguments != null && arguments.length > 0 && arguments[0] instanceof String sql) {
-            return List.of(sql);
+        hasWrittenInTransaction |= !isAutoCommit && !effect.written().isEmpty();
+        boolean mayCommit = effect.mayCommit() || (isAutoCommit && effect.isWrite());
+        try {
+            writes.addChecked(effect.written(), mayCommit);
+        } catch (RuntimeException refusal) {
+            throw failure(refusal, REFUSED);
         }
-        List<String> texts = new ArrayList<>(queries.size());
-        queries.stream().map(QueryInfo::getQuery).filter(sql -> sql != null).forEach(texts::add);
-        return texts;
-    }
-
-    private static Set<NamedCache> union(Set<NamedCache> some, Set<NamedCache> more) {
-        Set<NamedCache> both = new LinkedHashSet<>(some);
-        both.addAll(more);
-        return both;
+        return mayCommit;
     }
 
     private void noteReads(Effect effect, Statement statement) throws SQLException {
@@ -139,32 +100,27 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
         }
     }
 
-    @Override
-    public void afterQuery(ExecutionInfo execution, List<QueryInfo> queries) {
-        if (sendsAfterStatement) {
-            hideIf(UnknownOutcome.isIn(execution.getThrowable()));
-            send("the statement has run", beganNanos != null, execution.isSuccess());
-        }
+    /** @param isUnfinished whether it may still be running, so that this method is called again */
+    void afterWrite(@Nullable Throwable failure, boolean isUnfinished) throws SQLException {
+        hasUnfinishedWrite = isUnfinished;
+        hideIf(UnknownOutcome.isIn(failure));
+        send("the statement has run", isUnfinished || beganNanos != null, failure == null);
     }
 
     // ---- the ends of transactions
 
-    @Override
-    public void beforeMethod(MethodExecutionContext call) {
-        if (!(call.getTarget() instanceof Connection)) {
-            return;
-        }
-        String method = call.getMethod().getName();
+    /** Before a method of the connection. */
+    void before(String method, @Nullable Object argument) throws SQLException {
         if (method.equals("commit")) {
             beforeCommit();
         } else if (method.equals("setAutoCommit")) {
             // Spring ignores a failure of this call, so a refusal would lose the change silently.
-            commitsBySwitch = Boolean.TRUE.equals(call.getMethodArgs()[0]) && beganNanos != null;
+            commitsBySwitch = Boolean.TRUE.equals(argument) && beganNanos != null;
         }
     }
 
     /** A refusal rolls back, because the caller might commit next by turning auto-commit on. */
-    private void beforeCommit() {
+    private void beforeCommit() throws SQLException {
         isHandedOver = false;
         addEarlyWrites();
         try {
@@ -176,19 +132,15 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
             } catch (SQLException e) {
                 refused.addSuppressed(e);
             }
-            throw sneaky(refused);
+            throw refused;
         }
     }
 
-    @Override
-    public void afterMethod(MethodExecutionContext call) {
-        if (!(call.getTarget() instanceof Connection)) {
-            return;
-        }
-        boolean hasFailed = call.getThrown() != null;
-        switch (call.getMethod().getName()) {
+    void after(String method, @Nullable Object argument, @Nullable Throwable failure) throws SQLException {
+        boolean hasFailed = failure != null;
+        switch (method) {
             case "commit" -> {
-                hideIf(UnknownOutcome.isIn(call.getThrown()));
+                hideIf(UnknownOutcome.isIn(failure));
                 if (isHandedOver && !hasFailed) {
                     writes.forget();
                 }
@@ -196,16 +148,17 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
             }
             case "setAutoCommit" -> {
                 if (commitsBySwitch) {
-                    hideIf(UnknownOutcome.isIn(call.getThrown()));
+                    hideIf(UnknownOutcome.isIn(failure));
                     send("the transaction has committed", hasFailed || mayIgnoreAutoCommit, !hasFailed);
                 }
             }
             case "rollback" -> {
-                if (call.getMethod().getParameterCount() == 0) {
+                if (argument == null) { // no savepoint
                     send("the transaction has ended", hasFailed || mayIgnoreAutoCommit, false);
                 }
             }
             case "close" -> {
+                hideIf(hasUnfinishedWrite); // nobody has closed its statement
                 send("the connection is closed", false, false);
                 checkClosed();
             }
@@ -228,7 +181,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
      * @param mayGoOn whether the transaction may still be open
      * @param throwsFailure false if the caller has a failure already, or is cleaning up. The client logs and repeats the eviction anyway
      */
-    private void send(String after, boolean mayGoOn, boolean throwsFailure) {
+    private void send(String after, boolean mayGoOn, boolean throwsFailure) throws SQLException {
         addEarlyWrites();
         if (!mayGoOn) {
             beganNanos = null;
@@ -242,7 +195,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
             writes.send(after, mayGoOn);
         } catch (RuntimeException e) {
             if (throwsFailure) {
-                throw sneaky(failure(e, null));
+                throw failure(e, null);
             }
             Adapter.LOG.debug("an eviction has failed after {}", after, e);
         }
@@ -272,11 +225,5 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
     /** Code that uses JDBC rolls back only after the exceptions of JDBC. */
     private static SQLException failure(RuntimeException cause, @Nullable String state) {
         return new SQLException(cause.getMessage(), state, cause);
-    }
-
-    /** The library's listeners declare no exception, but the methods of JDBC around them do. */
-    @SuppressWarnings("unchecked")
-    private static <E extends Exception> RuntimeException sneaky(SQLException failure) throws E {
-        throw (E) failure;
     }
 }

@@ -4,13 +4,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import net.ttddyy.dsproxy.ConnectionIdManager;
-import net.ttddyy.dsproxy.ConnectionInfo;
-import net.ttddyy.dsproxy.proxy.ProxyConfig;
-import net.ttddyy.dsproxy.proxy.ProxyJdbcObject;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -33,22 +28,6 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
 
     /** Under {@code @DSTransactional}, it ignores commit and close, and later calls them on the connection inside it. */
     private static final String SHARED_CONNECTION = "com.baomidou.dynamic.datasource.tx.ConnectionProxy";
-
-    /** The library's own would keep a set of the open connections. It also marks the connections that have a listener. */
-    private static final ConnectionIdManager NO_IDS = new ConnectionIdManager() {
-        @Override
-        public String getId(Connection connection) {
-            return "";
-        }
-
-        @Override
-        public void addClosedId(String id) {}
-
-        @Override
-        public Set<String> getOpenConnectionIds() {
-            return Set.of();
-        }
-    };
 
     private final TableCaches all;
     private final @Nullable ClassLoader classes;
@@ -101,15 +80,21 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
         } else if (method.getParameterCount() == 1 && call.getArguments()[0] == WrappedDataSource.class) {
             return method.getName().equals("unwrap") ? ((ProxyMethodInvocation) call).getProxy() : true;
         }
+        if (method.getParameterCount() == 1 && method.getParameterTypes()[0] == Connection.class) {
+            // HikariCP's evictConnection ignores any connection but its own.
+            Connection own = ConnectionProxy.targetOf(call.getArguments()[0]);
+            call.getArguments()[0] = own != null ? own : call.getArguments()[0];
+        }
         Object result = call.proceed();
-        return result instanceof Connection connection && method.getReturnType() == Connection.class
-                ? listenTo(connection)
-                : result;
+        if (result instanceof Connection connection && method.getReturnType() == Connection.class) {
+            all.lookUp.inDatabaseOf(original, connection);
+            return listenTo(connection);
+        }
+        return result;
     }
 
     private Connection listenTo(Connection connection) {
-        if (connection instanceof ProxyJdbcObject inner
-                && inner.getProxyConfig().getConnectionIdManager().equals(NO_IDS)) {
+        if (ConnectionProxy.targetOf(connection) != null) {
             return connection; // a router has got it from another bean
         }
         if (connection.getClass().getName().equals(SHARED_CONNECTION)) {
@@ -118,12 +103,6 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
                     "connection", listenTo((Connection) Objects.requireNonNull(shared.getPropertyValue("connection"))));
             return connection;
         }
-        ConnectionListener listener = all.listenerOf(connection);
-        ProxyConfig config = ProxyConfig.Builder.create()
-                .connectionIdManager(NO_IDS)
-                .queryListener(listener)
-                .methodListener(listener)
-                .build();
-        return config.getJdbcProxyFactory().createConnection(connection, new ConnectionInfo(), config);
+        return ConnectionProxy.of(connection, new ConnectionListener(all, connection));
     }
 }

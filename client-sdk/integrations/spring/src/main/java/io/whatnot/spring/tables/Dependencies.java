@@ -7,6 +7,7 @@ import io.whatnot.spring.cache.NamedCache;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -14,20 +15,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Which caches depend on which tables, as the lists and the schema had it at the start. */
+/** Which caches depend on which tables, by the lists and by the schemas that were looked up. It never changes. */
 final class Dependencies {
     /** The characters of all remembered statements. An application can make statements of any number and length. */
     private static final int CHARACTERS_MAX = 1_000_000;
 
     private record Dependent(NamedCache cache, Set<Change> changes) {}
 
+    /** A name in the list of a cache. */
+    private record Listed(NamedCache cache, String name) {}
+
     /** By the tables whose changes reach them. */
-    private final Map<String, List<Dependent>> dependents = new HashMap<>();
+    private final Map<String, Set<Dependent>> dependents = new HashMap<>();
 
     private final Map<String, Set<String>> tablesByCache = new HashMap<>();
-    private final Set<NamedCache> caches = new LinkedHashSet<>();
-    private final Set<String> allTables;
+    private final Map<NamedCache, List<String>> lists;
+
+    /** Those that no schema has. A write of such a table evicts, but its cascades are unknown. */
+    private final List<Listed> missing = new ArrayList<>();
+
+    private final Set<String> allTables = new HashSet<>();
+
+    /** Null before the first schema. */
+    private @Nullable Boolean areDialectsTested;
+
     private final Set<String> relevantWords = new HashSet<>();
     private final Cache<String, Effect> effects = Caffeine.newBuilder()
             .maximumWeight(CHARACTERS_MAX)
@@ -35,34 +48,59 @@ final class Dependencies {
             .executor(Runnable::run)
             .build();
 
-    /** @throws WrongTableException if a list has a name that is no table */
-    Dependencies(Map<NamedCache, List<String>> lists, Schema schema) throws SQLException {
-        for (Map.Entry<NamedCache, List<String>> list : lists.entrySet()) {
-            NamedCache cache = list.getKey();
-            caches.add(cache);
-            for (String name : list.getValue()) {
-                for (Schema.Table table : schema.find(name, "whatnot.cache.caches." + cache.name() + ".tables")) {
-                    add(cache, table, schema.causesOf(table));
-                }
-            }
-        }
-        this.allTables = schema.names();
+    Dependencies(Map<NamedCache, List<String>> lists) {
+        this.lists = lists;
+        lists.forEach((cache, names) -> names.forEach(name -> {
+            String table = TableName.parse(name).table();
+            missing.add(new Listed(cache, name));
+            tablesByCache.computeIfAbsent(cache.name(), same -> new HashSet<>()).add(table);
+            add(table, new Dependent(cache, EnumSet.allOf(Change.class)));
+        }));
     }
 
-    private void add(NamedCache cache, Schema.Table table, Map<String, Set<Change>> causes) {
-        tablesByCache.computeIfAbsent(cache.name(), same -> new HashSet<>()).add(table.key());
-        causes.forEach((cause, changes) -> {
-            List<Dependent> known = dependents.computeIfAbsent(cause, same -> new ArrayList<>());
-            Dependent dependent = new Dependent(cache, changes);
-            if (!known.contains(dependent)) {
-                known.add(dependent);
+    /** A copy that also knows what this schema has of the missing tables. */
+    Dependencies with(Schema schema) throws SQLException {
+        Dependencies more = new Dependencies(lists);
+        more.missing.clear();
+        dependents.forEach((table, ofTable) -> ofTable.forEach(dependent -> more.add(table, dependent)));
+        for (Listed listed : missing) {
+            List<Schema.Table> found = schema.find(listed.name);
+            if (found.isEmpty()) {
+                more.missing.add(listed);
             }
-            relevantWords.addAll(SqlTokens.wordsOf(cause));
-        });
+            for (Schema.Table table : found) {
+                schema.causesOf(table)
+                        .forEach((cause, changes) -> more.add(cause, new Dependent(listed.cache, changes)));
+            }
+        }
+        more.allTables.addAll(allTables);
+        more.allTables.addAll(schema.names());
+        more.areDialectsTested = schema.isDialectTested() && !Boolean.FALSE.equals(areDialectsTested);
+        return more;
+    }
+
+    private void add(String table, Dependent dependent) {
+        dependents.computeIfAbsent(table, same -> new LinkedHashSet<>()).add(dependent);
+        relevantWords.addAll(SqlTokens.wordsOf(table));
+    }
+
+    boolean isComplete() {
+        return missing.isEmpty();
+    }
+
+    /** Whether all tables of this cache were found. */
+    boolean isComplete(String cache) {
+        return missing.stream().noneMatch(listed -> listed.cache.name().equals(cache));
+    }
+
+    /** Explains the first missing table. */
+    WrongTableException refusalBy(Schema schema) {
+        Listed listed = missing.get(0);
+        return schema.refusalOf(listed.name, "whatnot.cache.caches." + listed.cache.name() + ".tables");
     }
 
     Set<NamedCache> caches() {
-        return caches;
+        return lists.keySet();
     }
 
     /** Empty for a cache without a list. */
@@ -75,9 +113,12 @@ final class Dependencies {
         if (known != null) {
             return known;
         }
-        SqlScan scan = SqlScan.of(sql, word -> allTables.contains(word) || relevantWords.contains(word));
+        SqlScan scan = SqlScan.of(
+                sql,
+                word -> allTables.contains(word) || relevantWords.contains(word),
+                Boolean.TRUE.equals(areDialectsTested));
         Set<String> read = scan.read().stream().filter(allTables::contains).collect(Collectors.toUnmodifiableSet());
-        Effect effect = new Effect(writtenBy(scan), false, read, scan.mayCommit(), scan.mayBegin());
+        Effect effect = new Effect(scan, writtenBy(scan), false, read);
         if (sql.length() < CHARACTERS_MAX / 10) {
             effects.put(sql, effect);
         }
@@ -99,7 +140,7 @@ final class Dependencies {
 
     /** Whether a change of a row of the table can reach a cache. */
     boolean hasDependents(String table) {
-        return dependents.getOrDefault(table, List.of()).stream()
+        return dependents.getOrDefault(table, Set.of()).stream()
                 .anyMatch(dependent -> !dependent.changes.equals(Set.of(Change.TRUNCATE)));
     }
 }

@@ -57,6 +57,11 @@ final class FromClauses {
         return hasOuterClause;
     }
 
+    /** The number of open parentheses. */
+    int depth() {
+        return depth;
+    }
+
     void accept(SqlTokens token) {
         String code = token.code();
         boolean isQualified = name != null && code.equals(".");
@@ -99,7 +104,7 @@ final class FromClauses {
     /** Call it after the last token. */
     void end() {
         if (name != null && !defined.contains(name)) {
-            read.accept(name);
+            read.accept(TableName.shortened(name));
         }
         name = null;
     }

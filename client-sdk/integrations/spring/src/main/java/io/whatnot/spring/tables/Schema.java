@@ -1,5 +1,6 @@
 package io.whatnot.spring.tables;
 
+import io.whatnot.spring.cache.Adapter;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -19,13 +20,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The tables of a database and their foreign keys, as its driver reports them. It lives no longer than its connection. */
+/** The tables of a database and their foreign keys, as its driver reports them. Only {@link #refusalOf} works after its connection is closed. */
 final class Schema {
+    private static final Set<String> TESTED = Set.of("H2", "MariaDB", "MySQL", "PostgreSQL");
+
     /** The names are as the database has them. */
     record Table(@Nullable String catalog, @Nullable String schema, String name) {
         /** As in a {@link SqlScan}. */
         String key() {
-            return name.toLowerCase(Locale.ROOT);
+            return TableName.shortened(name.toLowerCase(Locale.ROOT));
         }
 
         boolean isIn(@Nullable String qualifier) {
@@ -67,13 +70,25 @@ final class Schema {
                 if (type.matches("SYSTEM (?!VERSIONED).*|.*TEMPORARY.*") || table.isIn("information_schema")) {
                     continue;
                 }
-                if (type.contains("VIEW")) {
-                    views.add(table);
-                } else if (type.contains("TABLE") || type.contains("VERSIONED")) {
+                if (type.matches(".*(TABLE|VERSIONED|MATERIALIZED VIEW).*")) { // only a REFRESH changes the last
                     tables.add(table);
+                } else if (type.contains("VIEW")) {
+                    views.add(table);
                 }
             }
         }
+    }
+
+    /** Whether the scan of statements is tested against this kind of database. Logs it if not. */
+    boolean isDialectTested() throws SQLException {
+        String product = String.valueOf(database.getDatabaseProductName());
+        boolean isTested = TESTED.contains(product);
+        if (!isTested) {
+            Adapter.LOG.info(
+                    "Caches that follow their tables are not tested with {}. So any statement but a plain query, INSERT, UPDATE or DELETE counts as a write of each table that it mentions.",
+                    product);
+        }
+        return isTested;
     }
 
     /** The keys of all tables, without views. */
@@ -81,27 +96,26 @@ final class Schema {
         return tables.stream().map(Table::key).collect(Collectors.toSet());
     }
 
-    /**
-     * Returns the tables that a name in a list stands for. Schemas of tenants may have one each.
-     *
-     * @param property the one that has the name
-     * @throws WrongTableException if there is none
-     */
-    List<Table> find(String written, String property) throws SQLException {
+    /** Returns the tables that a name in a list stands for. Schemas of tenants may have one each. */
+    List<Table> find(String written) throws SQLException {
         TableName name = TableName.parse(written);
         if (name.qualifier() != null && tables.stream().noneMatch(table -> table.isIn(name.qualifier()))) {
             readCatalog(name.qualifier());
         }
         List<Table> found = tables.stream().filter(name::means).toList();
         List<Table> atHome = found.stream().filter(table -> table.isIn(home)).toList();
-        if (!found.isEmpty()) {
-            return atHome.isEmpty() ? found : atHome;
-        } else if (views.stream().anyMatch(name::means)) {
-            throw new WrongTableException(
+        return atHome.isEmpty() ? found : atHome;
+    }
+
+    /** For a name that is no table, in this property. */
+    WrongTableException refusalOf(String written, String property) {
+        TableName name = TableName.parse(written);
+        if (views.stream().anyMatch(name::means)) {
+            return new WrongTableException(
                     property + " has \"" + written + "\", which is a view, so no statement changes it",
                     "List the tables that it reads.");
         }
-        throw new WrongTableException(
+        return new WrongTableException(
                 property + " has \"" + written + "\", but the database has no such table", adviceFor(name));
     }
 

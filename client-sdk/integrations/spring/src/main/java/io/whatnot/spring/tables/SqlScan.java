@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The tables that a text of SQL writes and reads, found in linear time. A query writes nothing, and a plain INSERT, UPDATE or DELETE
- * only its table. Any other text writes each table that it mentions. Names are in lower case, without schemas and quotes.
+ * The tables that a text of SQL writes and reads, found in linear time. A query writes nothing, and an INSERT, UPDATE, DELETE or MERGE
+ * of one table only that table, also inside a query. Any other text writes each table that it mentions. Names are in lower case, without schemas and quotes.
  */
 final class SqlScan {
     /** With more names than this, it counts as a write of all tables. */
@@ -22,6 +22,7 @@ final class SqlScan {
             Set.of("insert", "update", "delete", "merge", "alter", "create", "drop", "load", "rename", "truncate");
 
     private final Predicate<String> isRelevant;
+    private final boolean isDialectTested;
     private final Map<String, Set<Change>> targets = new HashMap<>();
     private final Set<String> mentioned = new HashSet<>();
     private final Set<String> read = new HashSet<>();
@@ -30,14 +31,19 @@ final class SqlScan {
     private boolean cascades;
     private boolean mayCommit;
     private boolean mayBegin;
+    private boolean hasSeveral;
 
-    private SqlScan(Predicate<String> isRelevant) {
+    private SqlScan(Predicate<String> isRelevant, boolean isDialectTested) {
         this.isRelevant = isRelevant;
+        this.isDialectTested = isDialectTested;
     }
 
-    /** @param isRelevant tells the names of tables, and their words, from those that the scan may forget */
-    static SqlScan of(String sql, Predicate<String> isRelevant) {
-        SqlScan scan = new SqlScan(isRelevant);
+    /**
+     * @param isRelevant tells the names of tables, and their words, from those that the scan may forget
+     * @param isDialectTested false lets a verb count in any place
+     */
+    static SqlScan of(String sql, Predicate<String> isRelevant, boolean isDialectTested) {
+        SqlScan scan = new SqlScan(isRelevant, isDialectTested);
         scan.readStatements(sql);
         if (!scan.isUnderstood) {
             scan.collectWords(scan.mayHideCodeInLiterals ? SqlTokens.ofAllText(sql) : SqlTokens.ofCode(sql));
@@ -74,6 +80,11 @@ final class SqlScan {
         return mayBegin;
     }
 
+    /** Whether it may have more than one statement. */
+    boolean hasSeveral() {
+        return hasSeveral;
+    }
+
     /** Adds the writes of another text. */
     void add(SqlScan other) {
         other.targets.forEach(this::addTarget);
@@ -84,23 +95,25 @@ final class SqlScan {
 
     private void readStatements(String sql) {
         SqlTokens tokens = SqlTokens.ofCode(sql);
-        SqlStatement statement = new SqlStatement(this::addRead);
+        SqlStatement statement = new SqlStatement(this::addTarget, this::addRead);
         SqlStatement first = statement;
         int count = 0;
         while (tokens.next()) {
             if (tokens.code().equals(";")) {
                 if (!statement.isEmpty()) {
                     count += add(statement);
-                    statement = new SqlStatement(this::addRead);
+                    statement = new SqlStatement(this::addTarget, this::addRead);
                 }
             } else {
                 statement.accept(tokens);
             }
         }
         count += add(statement);
+        hasSeveral = count > 1;
         if (tokens.isAmbiguous()) {
-            isUnderstood |= count == 1 && first.hasLeadingWord(Set.of("select")); // its keywords may be in literals
-            readAmbiguous(sql, count);
+            boolean isSelect = count == 1 && first.hasLeadingWord(Set.of("select"));
+            isUnderstood |= isSelect; // its keywords may be in literals
+            readAmbiguous(sql, count, isSelect && isDialectTested);
         }
     }
 
@@ -112,28 +125,33 @@ final class SqlScan {
         statement.end();
         mayCommit |= !statement.isDataStatement();
         mayBegin |= statement.hasLeadingWord(BEGINS_TRANSACTION);
-        if (!statement.isReadOnly()) {
-            statement.plainWrite().ifPresentOrElse(write -> addTarget(write.table(), write.changes()), () -> {
-                isUnderstood = false;
-                mayHideCodeInLiterals |= !statement.isDataStatement();
-            });
+        if (!statement.isUnderstood(isDialectTested)) {
+            isUnderstood = false;
+            mayHideCodeInLiterals |= !statement.isDataStatement();
         }
         return 1;
     }
 
-    /** Any literal or comment may be code. So only a single query stays harmless, if no write can begin anywhere in its text. */
-    private void readAmbiguous(String sql, int statements) {
-        boolean hasSeveral = false;
+    /**
+     * Any literal or comment may be code. So only a single query stays harmless, if no write can begin anywhere in its text.
+     *
+     * @param needsDeltaTable whether only a clause such as H2's FINAL TABLE lets it contain a write
+     */
+    private void readAmbiguous(String sql, int statements, boolean needsDeltaTable) {
+        boolean mayContainWrite = !needsDeltaTable;
+        boolean followsSemicolon = false;
         boolean mayWrite = statements != 1 || writes();
         String previous = "";
         for (SqlTokens tokens = SqlTokens.ofAllText(sql); tokens.next(); previous = tokens.code()) {
-            hasSeveral |= previous.equals(";");
-            mayBegin |= hasSeveral && BEGINS_TRANSACTION.contains(tokens.code());
-            mayWrite |= hasSeveral && tokens.code().equals("replace"); // after a parenthesis, it is a function
-            mayWrite |=
-                    (hasSeveral || BEFORE_INNER_STATEMENT.contains(previous)) && WRITING_VERBS.contains(tokens.code());
+            followsSemicolon |= previous.equals(";");
+            mayBegin |= followsSemicolon && BEGINS_TRANSACTION.contains(tokens.code());
+            mayWrite |= followsSemicolon && tokens.code().equals("replace"); // after a parenthesis, it is a function
+            mayContainWrite |= previous.equals("table");
+            mayWrite |= (followsSemicolon || (mayContainWrite && BEFORE_INNER_STATEMENT.contains(previous)))
+                    && WRITING_VERBS.contains(tokens.code());
         }
-        mayCommit |= hasSeveral || statements == 0;
+        hasSeveral |= followsSemicolon;
+        mayCommit |= followsSemicolon || statements == 0;
         if (mayWrite) {
             isUnderstood = false;
             mayHideCodeInLiterals = true;
@@ -144,7 +162,7 @@ final class SqlScan {
         while (tokens.next()) {
             if (tokens.isName()) {
                 cascades |= tokens.code().equals("cascade");
-                SqlTokens.wordsOf(tokens.text()).forEach(this::mention);
+                SqlTokens.wordsOf(TableName.shortened(tokens.text())).forEach(this::mention);
             }
         }
     }

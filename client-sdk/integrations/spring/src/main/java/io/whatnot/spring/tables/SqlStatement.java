@@ -2,71 +2,95 @@ package io.whatnot.spring.tables;
 
 import io.whatnot.cache.internal.SqlTokens;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Gets the tokens of one statement, and tells whether it is a query or a plain write. It keeps only the first few. */
+/**
+ * Gets the tokens of one statement, and finds its writes. Columns can have the names of verbs, so a verb counts only where a statement can
+ * begin: at the start, after WITH or EXPLAIN and their clauses, and inside the parentheses of a common table expression or a delta table.
+ */
 final class SqlStatement {
     private static final int HEAD_MAX = 16;
 
-    /** They write only with a writing keyword. */
+    /** They write only by a statement inside them. */
     private static final Set<String> QUERIES =
             Set.of("select", "with", "values", "table", "(", "show", "explain", "describe");
 
     /** They change no table, but may name one: {@code SET ROLE}, for example. */
     private static final Set<String> SETTINGS = Set.of("set", "reset", "savepoint", "release", "lock", "unlock");
 
-    /** Together with the queries, they neither end a transaction nor run their literals. */
-    private static final Set<String> DATA =
-            Set.of("insert", "update", "delete", "merge", "replace", "savepoint", "release");
+    /** A statement follows them and their clauses. */
+    private static final Set<String> PREFIXES = Set.of("with", "explain", "describe");
 
-    private static final Set<String> MODIFIERS =
-            Set.of("low_priority", "high_priority", "delayed", "quick", "ignore", "only");
-    private static final Set<String> AFTER_INSERTED =
-            Set.of("(", "values", "value", "select", "with", "set", "as", "default", "overriding");
-    private static final Set<String> AFTER_DELETED = Set.of(";", "where", "returning", "order", "limit");
+    private static final Set<String> BEFORE_NAME = Set.of("with", "recursive", ",", ".");
+    private static final Set<String> BEFORE_INNER_STATEMENT = Set.of("as", "materialized", "table", "from");
 
-    record Write(String table, Set<Change> changes) {}
+    /** In SQL Server, they begin another statement even without a semicolon. */
+    private static final Set<String> CHANGING =
+            Set.of("insert", "update", "delete", "merge", "truncate", "alter", "drop");
 
-    /** @param code see {@link SqlTokens#code} */
-    private record Token(String code, String text, boolean isName) {}
-
-    private static final Token END = new Token(";", "", false);
-
-    private final List<Token> head = new ArrayList<>();
+    private final BiConsumer<String, Set<Change>> written;
     private final FromClauses from;
+    private final List<String> head = new ArrayList<>();
+
+    /** For each depth of parentheses, whether a prefix still lacks its statement. */
+    private final BitSet isInPrefix = new BitSet();
+
+    private boolean isAtStart = true;
     private String previous = "";
     private String beforePrevious = "";
-    private int writingKeywords;
-    private int intos;
-    private boolean isUpsert;
+    private @Nullable SqlWrite write;
+    private boolean knowsAllTargets = true;
 
-    /** @param read gets the names that the statement reads from */
-    SqlStatement(Consumer<String> read) {
+    // Only for a dialect that is not tested.
+    private boolean followsStrayVerb;
+    private boolean hasStrayVerb;
+    private boolean hasUpdate;
+    private boolean hasStrayInto;
+
+    /**
+     * @param written gets the tables of its plain writes
+     * @param read gets the names that the statement reads from
+     */
+    SqlStatement(BiConsumer<String, Set<Change>> written, Consumer<String> read) {
+        this.written = written;
         this.from = new FromClauses(read);
     }
 
     void accept(SqlTokens token) {
         String code = token.code();
         if (head.size() < HEAD_MAX) {
-            head.add(new Token(code, token.text(), token.isName()));
+            head.add(code);
         }
         from.accept(token);
-        if (code.equals("update")) {
-            boolean isOfUpsert =
-                    previous.equals("do") || (previous.equals("key") && beforePrevious.equals("duplicate"));
-            boolean isOfLock = previous.equals("for") || (previous.equals("key") && beforePrevious.equals("no"));
-            isUpsert |= isOfUpsert;
-            writingKeywords += isOfUpsert || isOfLock ? 0 : 1;
-        } else if (code.equals("delete")
-                || (previous.equals("insert") && !code.equals("(")) // in MySQL, that is a function
-                || (code.equals("into") && (previous.equals("merge") || previous.equals("replace")))) {
-            writingKeywords++;
+        int depth = from.depth();
+        boolean mayBegin = isAtStart || (isInPrefix.get(depth) && !BEFORE_NAME.contains(previous));
+        boolean isVerb = mayBegin && SqlWrite.VERBS.contains(code);
+        boolean isUpsert = code.equals("update") && (previous.equals("do") || beforePrevious.equals("duplicate"));
+        if (isVerb) {
+            endWrite();
+            write = new SqlWrite();
+            hasUpdate |= code.equals("update");
         }
-        intos += code.equals("into") ? 1 : 0;
+        if (write != null) {
+            write.accept(token);
+            if (isUpsert) {
+                write.isUpsert();
+            }
+        }
+        if (isVerb || code.equals("(") || (mayBegin && code.equals("select"))) {
+            isInPrefix.clear(depth);
+        } else if (isAtStart && PREFIXES.contains(code)) {
+            isInPrefix.set(depth);
+        }
+        isAtStart = code.equals("(") && (isAtStart || BEFORE_INNER_STATEMENT.contains(previous));
+        hasStrayVerb |= followsStrayVerb && !code.equals("("); // that is a function
+        followsStrayVerb = CHANGING.contains(code) && !isVerb && !isUpsert && !previous.equals("for");
+        hasStrayInto |= code.equals("into") && write != null && !SqlWrite.VERBS.contains(previous);
         beforePrevious = previous;
         previous = code;
     }
@@ -74,70 +98,46 @@ final class SqlStatement {
     /** Call it after the last token. */
     void end() {
         from.end();
+        endWrite();
+    }
+
+    private void endWrite() {
+        if (write != null) {
+            String table = write.table();
+            if (table == null) {
+                knowsAllTargets = false;
+            } else {
+                written.accept(table, write.changes());
+            }
+        }
     }
 
     boolean isEmpty() {
         return head.isEmpty();
     }
 
+    /** Whether it neither ends a transaction nor runs its literals. */
     boolean isDataStatement() {
-        return QUERIES.contains(at(0).code) || DATA.contains(at(0).code);
+        String first = head.get(0);
+        return QUERIES.contains(first)
+                || SqlWrite.VERBS.contains(first)
+                || first.equals("savepoint")
+                || first.equals("release");
     }
 
     /** Whether it begins with one of the words, or sets it. */
     boolean hasLeadingWord(Set<String> words) {
-        return words.contains(at(0).code)
-                || (at(0).code.equals("set") && head.stream().anyMatch(token -> words.contains(token.code)));
+        return words.contains(head.get(0))
+                || (head.get(0).equals("set") && head.stream().anyMatch(words::contains));
     }
 
-    boolean isReadOnly() {
-        boolean isPrefix = at(1).code.equals("statement"); // MariaDB's SET STATEMENT ... FOR UPDATE ...
-        return writingKeywords == 0 && (QUERIES.contains(at(0).code) || (SETTINGS.contains(at(0).code) && !isPrefix));
-    }
-
-    /** Empty unless it is certain to write one table only. */
-    Optional<Write> plainWrite() {
-        String verb = at(0).code;
-        int index = skipModifiers(1);
-        if (writingKeywords != 1
-                || (verb.equals("insert") && (intos != 1 || !at(index++).code.equals("into")))
-                || (verb.equals("delete") && !at(index++).code.equals("from"))) {
-            return Optional.empty();
-        }
-        index = at(index).code.equals("only") ? index + 1 : index;
-        while (at(index).isName && at(index + 1).code.equals(".")) {
-            index += 2;
-        }
-        Token table = at(index++);
-        boolean isPlain = table.isName
-                && switch (verb) {
-                    case "insert" -> AFTER_INSERTED.contains(at(index).code);
-                    // In SQL Server, the name can be an alias of the FROM clause.
-                    case "update" -> isNextAfterAlias(index, Set.of("set")) && !from.hasOuterClause();
-                    case "delete" -> isNextAfterAlias(index, AFTER_DELETED);
-                    default -> false;
-                };
-        if (!isPlain) {
-            return Optional.empty();
-        }
-        Change change = verb.equals("insert") ? Change.INSERT : verb.equals("update") ? Change.UPDATE : Change.DELETE;
-        return Optional.of(new Write(table.text, isUpsert ? EnumSet.of(change, Change.UPDATE) : EnumSet.of(change)));
-    }
-
-    private int skipModifiers(int first) {
-        int index = first;
-        while (MODIFIERS.contains(at(index).code)) {
-            index++;
-        }
-        return index;
-    }
-
-    private boolean isNextAfterAlias(int index, Set<String> expected) {
-        int alias = at(index).code.equals("as") ? index + 1 : index;
-        return expected.contains(at(index).code) || (at(alias).isName && expected.contains(at(alias + 1).code));
-    }
-
-    private Token at(int index) {
-        return index < head.size() ? head.get(index) : head.size() < HEAD_MAX ? END : new Token("", "", false);
+    /** Whether it writes no other tables than those that it has reported. */
+    boolean isUnderstood(boolean isDialectTested) {
+        boolean isSetting = SETTINGS.contains(head.get(0))
+                && head.indexOf("statement") != 1; // MariaDB's SET STATEMENT ... FOR UPDATE ...
+        // In SQL Server, OUTPUT INTO writes a second table, and the table of an UPDATE can be an alias of its FROM
+        // clause.
+        boolean mayWriteMore = hasStrayVerb || hasStrayInto || (hasUpdate && from.hasOuterClause());
+        return knowsAllTargets && (isDataStatement() || isSetting) && (isDialectTested || !mayWriteMore);
     }
 }

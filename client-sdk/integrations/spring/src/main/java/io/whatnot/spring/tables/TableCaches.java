@@ -5,11 +5,13 @@ import io.whatnot.spring.cache.Adapter;
 import io.whatnot.spring.cache.NamedCache;
 import io.whatnot.spring.cache.ReadGuard;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -23,53 +25,45 @@ public final class TableCaches {
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** Guarded by this. */
-    private final SqlScan earlyWrites = SqlScan.of("", word -> true);
+    final TableLookUp lookUp = new TableLookUp();
 
-    /** The thread that looks the tables up, until its connection has got a listener. */
-    private volatile @Nullable Thread unseen;
-
-    private volatile @Nullable Dependencies dependencies;
+    /** Null if no statement has run before the start. Guarded by this. */
+    private @Nullable SqlScan earlyWrites;
 
     public ReadGuard guardOf(String cache, boolean hasTables) {
         return new TableGuard(this, cache, hasTables);
     }
 
     /**
-     * Looks the tables up, and evicts for the writes so far. If that eviction fails, the client repeats it.
+     * Looks the tables up, and evicts for the start. If that eviction fails, the client repeats it.
      *
-     * @return false if the connections of this data source have no listener
+     * @param databases the primary data source, and then those that are asked only for the tables that it lacks
+     * @return false if the connections of the primary data source have no listener
      * @throws WrongTableException if a list has a name that is no table
      */
-    public boolean start(Map<NamedCache, List<String>> lists, DataSource database) throws SQLException {
-        Dependencies found;
-        unseen = Thread.currentThread();
-        try (Connection connection = database.getConnection()) {
-            found = new Dependencies(lists, new Schema(connection));
-            if (!connection.getAutoCommit()) {
-                connection.rollback();
-            }
-        }
-        if (unseen != null) {
+    public boolean start(Map<NamedCache, List<String>> lists, List<Supplier<DataSource>> databases) {
+        if (!lookUp.start(lists, databases)) {
             return false;
         }
+        Dependencies found = Objects.requireNonNull(dependencies());
         Set<NamedCache> written;
         synchronized (this) {
-            dependencies = found;
+            if (earlyWrites == null) {
+                return true;
+            }
             written = found.writtenBy(earlyWrites);
         }
+        // A tool that has run may have used COPY, or migrated in an earlier start that has failed. Only a known write
+        // is awaited.
         Evictions evictions = new Evictions();
-        written.forEach(
-                cache -> evictions.add(cache.core(), null, failure -> Adapter.LOG.warn("{}", failure.getMessage())));
-        Adapter.await(evictions.send("the start of the application has changed tables"));
-        return true;
-    }
-
-    ConnectionListener listenerOf(Connection connection) {
-        if (Thread.currentThread().equals(unseen)) {
-            unseen = null;
+        for (NamedCache cache : found.caches()) {
+            evictions.add(cache.core(), null, failure -> Adapter.LOG.warn("{}", failure.getMessage()));
         }
-        return new ConnectionListener(this, connection);
+        CompletableFuture<Runnable> sent = evictions.send("the start of the application may have changed tables");
+        if (!written.isEmpty()) {
+            Adapter.await(sent);
+        }
+        return true;
     }
 
     void warnOfHiddenCommits(Connection connection) {
@@ -83,19 +77,22 @@ public final class TableCaches {
     /** Null before the start. */
     @Nullable
     Dependencies dependencies() {
-        return dependencies;
+        return lookUp.dependencies();
     }
 
     Effect effectOf(String sql) {
-        Dependencies known = dependencies;
+        Dependencies known = dependencies();
         if (known != null) {
             return known.effectOf(sql);
         }
-        SqlScan scan = SqlScan.of(sql, word -> true);
+        SqlScan scan = SqlScan.of(sql, word -> true, false);
         synchronized (this) {
+            if (earlyWrites == null) {
+                earlyWrites = SqlScan.of("", word -> true, false);
+            }
             earlyWrites.add(scan);
         }
-        return new Effect(Set.of(), scan.writes(), Set.of(), scan.mayCommit(), scan.mayBegin());
+        return new Effect(scan, Set.of(), scan.writes(), Set.of());
     }
 
     /** Null if this thread has neither loaded a value nor had a transaction. */

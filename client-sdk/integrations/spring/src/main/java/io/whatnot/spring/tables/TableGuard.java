@@ -51,6 +51,10 @@ final class TableGuard implements ReadGuard {
             return () -> null;
         } else if (dependencies == null) {
             return SpringReason.STARTING::asAge;
+        } else if (dependencies.tablesOf(cache).isEmpty()) {
+            return SpringReason.OTHER_SPELLING::asAge;
+        } else if (!dependencies.isComplete(cache)) {
+            return SpringReason.MISSING_TABLE::asAge;
         }
         ThreadActivity reader = all.activity();
         long load = reader.beginLoad();

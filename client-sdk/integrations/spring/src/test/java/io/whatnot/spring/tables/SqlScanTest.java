@@ -15,7 +15,7 @@ final class SqlScanTest {
     private static final List<String> TABLES = List.of("audit", "menu", "order items", "role");
 
     private static SqlScan scan(String example) {
-        return SqlScan.of(example.substring(0, example.lastIndexOf("=>")), word -> true);
+        return SqlScan.of(example.substring(0, example.lastIndexOf("=>")), word -> true, true);
     }
 
     private static String expected(String example) {
@@ -42,6 +42,15 @@ final class SqlScanTest {
                 "#role\ndelete from audit; => audit",
                 "update audit set role = $1; delete from menu => audit,menu",
                 "update role_menu set role = 1 =>",
+                "insert into audit (update, delete, role) values (1, 2, 3) => audit",
+                "update audit set update = delete, role = 1 from role where (update) => audit",
+                "with gone as (delete from role returning id) select * from gone, audit => role",
+                "with new as (insert into role values (1) returning id) insert into audit select * from menu => audit,role",
+                "with update as (select 1) update audit set role = 1 => audit",
+                "select * from final table (update role set name = 'menu') => role",
+                "merge into role using menu on 1 = 1 when matched then delete => role",
+                "replace into role values ('menu') => role",
+                "explain (analyze, verbose) delete from role where menu = 1 => role",
             })
     void aPlainStatementWritesOnlyItsTable(String example) {
         assertThat(written(scan(example))).isEqualTo(expected(example));
@@ -56,6 +65,9 @@ final class SqlScanTest {
                 "select data #> '{a}' from role where name like ? escape '\\' for update =>",
                 "select $$it's$$ from role; =>",
                 "select data #>> '{delete}' from role where name = 'O\\'Neil' or name = 'update' =>",
+                "select r.update, delete, insert from role r where (update or r.delete) order by insert desc =>",
+                "select max(id) delete from role where (update) and name like ? escape '\\' =>",
+                "with update (delete) as (select update from role) select delete from update =>",
                 "SET ROLE admin =>",
                 "reset role =>",
                 "lock table role in share mode =>",
@@ -68,22 +80,16 @@ final class SqlScanTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "with gone as (delete from role returning id) select * from gone, audit => audit,role",
-                "with new as (insert into role values (1) returning id) insert into audit select * from new => audit,role",
-                "select * from final table (update role set name = 'menu') => role",
                 "update audit, role set role.name = 1 => audit,role",
                 "update audit a join role r on r.id = a.id set r.name = 1 => audit,role",
-                "update r set name = 1 from role r => role",
                 "update [order items] set name = 1 => order items",
                 "delete r from role r => role",
                 "delete from audit, role using audit join role => audit,role",
                 "insert all into audit values (1) into role values (1) select 1 from dual => audit,role",
                 "insert role values (1) => role",
-                "merge into role using menu on 1 = 1 when matched then delete => menu,role",
-                "replace into role values ('menu') => role",
                 "truncate role => role",
                 "alter table menu rename to role => menu,role",
-                "explain analyze delete from role => role",
+                "refresh materialized view role => role",
                 "set statement max_statement_time=1 for update role set name = 1 => role",
                 "do $$begin update role set name = 1; end$$ => role",
                 "execute immediate 'delete from role' => role",
@@ -116,6 +122,34 @@ final class SqlScanTest {
                 .isEqualTo(expected(example));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update r set name = 1 from role r => role",
+                "with s as (select 1 id) merge role using s on 1 = 1 when not matched then insert values (1) => role",
+                "set nocount on truncate table role => role",
+                "select 1 delete from role => role",
+                "update audit set id = 1 output inserted.id into role => audit,role",
+                "insert into audit (id) output inserted.id into role values (1) => audit,role",
+                "insert into audit (role) values (1) => audit",
+                "select role from menu for update =>",
+            })
+    void inAnUntestedDialectAVerbCountsAnywhere(String example) {
+        String sql = example.substring(0, example.lastIndexOf("=>"));
+
+        assertThat(written(SqlScan.of(sql, word -> true, false))).isEqualTo(expected(example));
+    }
+
+    @Test
+    void onlyTheFirst63BytesOfANameCount() {
+        String key = TableName.parse("ä".repeat(31) + "_cut").table();
+
+        assertThat(key).isEqualTo("ä".repeat(31) + "_");
+        assertThat(Stream.of("delete from %s_roles =>", "truncate %s_roles =>"))
+                .allMatch(sql ->
+                        !scan(sql.formatted("Ä".repeat(31))).changesOf(key).isEmpty());
+    }
+
     @Test
     void theKindOfAChangeDecidesItsCascades() {
         assertThat(scan("insert into role values (1) =>").changesOf("role")).containsExactly(Change.INSERT);
@@ -146,6 +180,6 @@ final class SqlScanTest {
         String start = part.equals("(select)") ? "(".repeat(5_000_000) : "";
         String sql = "delete from role;" + start + part.repeat((10_000_000 - start.length()) / part.length());
 
-        assertThat(written(SqlScan.of(sql, TABLES::contains))).isEqualTo("role");
+        assertThat(written(SqlScan.of(sql, TABLES::contains, true))).isEqualTo("role");
     }
 }
