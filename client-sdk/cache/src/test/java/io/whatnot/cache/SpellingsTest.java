@@ -46,7 +46,7 @@ final class SpellingsTest extends Processes {
     @Test
     void soDoesThatOfAGroup() {
         CoherentCache.Builder<String> grouped =
-                builder(readerClient).groupBy("tenant", (String key) -> key.split(":")[0]);
+                builder(readerClient).groupBy("tenant", (String key) -> key.substring(0, key.indexOf(':')));
         CoherentCache<String, String> orders = grouped.build(key -> "old");
         orders.get("Acme:1");
         orders.get("Other:1");

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -181,7 +182,7 @@ final class ScanAgainstDatabaseTest {
             forms.add(form);
             Map<String, List<String>> after = rows(statement);
             List<String> changed = TABLES.stream()
-                    .filter(name -> !after.get(name).equals(before.get(name)))
+                    .filter(name -> !Objects.equals(after.get(name), before.get(name)))
                     .toList();
             for (boolean isDialectTested : List.of(true, false)) {
                 SqlScan scan = SqlScan.of(sql, word -> true, isDialectTested);

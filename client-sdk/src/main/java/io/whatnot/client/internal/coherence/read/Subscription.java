@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  * meanwhile. Guarded by the client lock.
  */
 public final class Subscription implements ChangePoller.Subscriber {
+    @SuppressWarnings("UnnecessaryLambda") // rights are compared by identity
     private static final LongPredicate NO_RIGHT = nanos -> false;
+
     private static final Backoff PAUSES = new Backoff(20, 5_000);
     private static final Backoff PAUSES_IN_OUTAGE = new Backoff(20, 200);
 
