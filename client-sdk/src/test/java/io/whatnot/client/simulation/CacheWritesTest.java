@@ -160,7 +160,7 @@ final class CacheWritesTest extends CacheCluster {
 
     @Test
     void anUpdateOfRelease06HidesItsStripeAndExcludesOurs() {
-        reader.load(OTHER);
+        Entry<String> other = reader.load(OTHER);
         CompletableFuture<LeaseContext> old = reader.shop
                 .lease("/products/coherent-cache/updates/7")
                 .label("writer of a cache")
@@ -171,9 +171,11 @@ final class CacheWritesTest extends CacheCluster {
 
         assertThat(reader.cache.beginLoad(NEIGHBOUR, null)).isNull();
         assertThat(update.ready()).isNotDone();
+        long during = reader.process.nanoTime();
         await(old.join().releaseAsync());
         await(update.ready());
-        reader.load(NEIGHBOUR);
+        assertThat(reader.load(NEIGHBOUR).isUnwrittenSince(during)).isFalse();
+        assertThat(other.isCurrent()).isTrue();
     }
 
     @Test

@@ -275,6 +275,13 @@ final class TablesStartTest extends TableInstances {
         withTables
                 .withPropertyValues("whatnot.cache.enabled=false")
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("enabled is not true"));
+        ApplicationContextRunner forgotten = new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(WhatnotAutoConfiguration.class))
+                .withPropertyValues("whatnot.endpoints=local", "whatnot.cache.defaults.maximum-size=5");
+        forgotten.run(context -> assertThat(context).getFailure().hasMessageContaining("enabled is not true"));
+        forgotten
+                .withPropertyValues("whatnot.cache.enabled=false")
+                .run(context -> assertThat(context).hasNotFailed());
         ApplicationContextRunner catalog =
                 withTables.withUserConfiguration(CachingInstance.Caching.class, CachingInstance.Catalog.class);
         ApplicationContextRunner misspelled = catalog.withPropertyValues("whatnot.cache.caches.Product.tables=audit");

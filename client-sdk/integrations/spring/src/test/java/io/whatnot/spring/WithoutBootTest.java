@@ -23,6 +23,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -113,6 +114,20 @@ final class WithoutBootTest {
         }
 
         assertThat(log).doesNotContain("has not stored");
+    }
+
+    @EnableCaching
+    static class WithoutAdvice {}
+
+    @Test
+    void annotationsWithoutTheAdviceAreRefused() {
+        try (NamespaceManager whatnot = NamespaceManager.local();
+                var context = new AnnotationConfigApplicationContext()) {
+            context.register(WithoutAdvice.class);
+            context.registerBean(CoherentCacheManager.class, () -> new CoherentCacheManager(whatnot.namespace("shop")));
+
+            assertThatThrownBy(context::refresh).hasMessageContaining("Use @EnableCoherentCaching");
+        }
     }
 
     @EnableCoherentCaching

@@ -80,6 +80,6 @@ public final class Entry<V extends @Nullable Object> {
     public boolean isUnwrittenSince(long nanos) {
         return isCurrent()
                 && (times.latest().isBefore(nanos)
-                        || times.lastWrite(key, groups).isBefore(nanos));
+                        || (times.lastWrite(key, groups).isBefore(nanos) && times.allHidden.isBefore(nanos)));
     }
 }

@@ -10,12 +10,18 @@ public final class KnownWrites {
     /** Only cache objects and their entries keep it. Caches have no end, so the application may simply forget one. */
     WeakReference<WriteTimes> times = new WeakReference<>(null);
 
-    private volatile Marked marked = new Marked(CacheKeys.NONE);
+    private volatile Marked marked = Marked.of(CacheKeys.NONE);
 
-    /** Keys and groups, and the rules by which their writers have named these groups. */
-    private record Marked(CacheKeys items, boolean hasGroups, CacheKeys groupings) {
-        Marked(CacheKeys items) {
-            this(items, items.has(CacheKeys.Kind.GROUP), items.only(kind -> kind == CacheKeys.Kind.GROUPING));
+    /**
+     * Keys and groups, and the rules by which their writers have named these groups.
+     *
+     * @param hidesAll also for a stripe, in which an update of 0.6 is running. That outdates no entry, because its writers name their keys
+     */
+    private record Marked(boolean hidesAll, CacheKeys items, boolean hasGroups, CacheKeys groupings) {
+        static Marked of(CacheKeys all) {
+            CacheKeys items = all.only(kind -> kind != CacheKeys.Kind.ALL && kind != CacheKeys.Kind.STRIPE);
+            CacheKeys groupings = items.only(kind -> kind == CacheKeys.Kind.GROUPING);
+            return new Marked(items.size() < all.size(), items, items.has(CacheKeys.Kind.GROUP), groupings);
         }
 
         /** A group by other rules may have any key. */
@@ -33,17 +39,16 @@ public final class KnownWrites {
 
     boolean isMarked(long key, long @Nullable [] groups) {
         Marked now = marked;
-        return now.items.size() > 0
-                && (CacheKeys.kindOf(key) == CacheKeys.Kind.ALL
-                        || now.items.equals(CacheKeys.ALL)
-                        || now.items.contains(key)
-                        || (groups == null
-                                ? now.hasGroups
-                                : Arrays.stream(groups).anyMatch(now::hides)));
+        if (now.hidesAll || now.items.size() == 0) {
+            return now.hidesAll;
+        }
+        return CacheKeys.kindOf(key) == CacheKeys.Kind.ALL
+                || now.items.contains(key)
+                || (groups == null ? now.hasGroups : Arrays.stream(groups).anyMatch(now::hides));
     }
 
     /**
-     * Records writes for the client's next generation. Returns null if nobody reads the cache.
+     * Records writes for the client's next generation. Returns null if nobody reads the cache. It ignores the standing mark of 0.6.
      *
      * @param nowMarked null if that has not changed
      */
@@ -51,20 +56,13 @@ public final class KnownWrites {
     WriteTimes record(long generation, CacheKeys written, @Nullable CacheKeys nowMarked) {
         WriteTimes shared = times.get();
         if (shared != null) {
+            CacheKeys keys = written.without(CacheKeys.STANDING);
             // What was marked until now may have changed at any time.
-            shared.record(
-                    generation,
-                    marked.items.size() == 0 ? plain(written) : plain(written).and(marked.items));
+            shared.record(generation, marked.items.size() == 0 ? keys : keys.and(marked.items), marked.hidesAll);
         }
         if (nowMarked != null) {
-            marked = new Marked(plain(nowMarked));
+            marked = Marked.of(nowMarked.without(CacheKeys.STANDING));
         }
         return shared;
-    }
-
-    /** Only writers of 0.6 name stripes. Their standing mark means nothing, and any other stripe counts as all keys. */
-    private static CacheKeys plain(CacheKeys keys) {
-        CacheKeys rest = keys.without(CacheKeys.STANDING);
-        return rest.has(CacheKeys.Kind.STRIPE) ? CacheKeys.ALL : rest;
     }
 }

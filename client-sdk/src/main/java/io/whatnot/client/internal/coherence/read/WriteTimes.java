@@ -76,6 +76,7 @@ public final class WriteTimes {
     private int slotsPerStripe = SLOTS_MIN;
     private volatile Moment cleared = new Moment(0);
     private volatile Moment anyGroup = Moment.NEVER;
+    volatile Moment allHidden = Moment.NEVER;
     private volatile Slot groupings = Slot.EMPTY;
     private volatile Moment latest = cleared;
     private volatile long latestGeneration;
@@ -139,9 +140,14 @@ public final class WriteTimes {
 
     // ---- changing
 
-    /** Outdates all entries of the keys whose loads have begun, or will begin, in an earlier generation. Call it once for each. */
-    void record(long generation, CacheKeys written) {
+    /**
+     * Outdates all entries of the keys whose loads have begun, or will begin, in an earlier generation. Call it once for each.
+     *
+     * @param wasAllHidden whether any key may have changed until now, long after it was named
+     */
+    void record(long generation, CacheKeys written, boolean wasAllHidden) {
         Moment now = new Moment(generation);
+        allHidden = wasAllHidden ? now : allHidden;
         for (int i = 0; i < written.size(); i++) {
             record(written.get(i), now);
         }

@@ -13,7 +13,7 @@ public final class Generations {
             .thenComparingLong(Generation::number)
             .thenComparingLong(Generation::clusterId);
 
-    /** No two takeovers or starts follow each other more quickly, and each uses an epoch. */
+    /** Each takeover and each start uses an epoch, and they hardly follow each other more quickly than this. */
     private static final long SECONDS_PER_EPOCH = 2;
 
     private static final long SKIPPED_EPOCHS_MIN = 11;
