@@ -72,6 +72,8 @@
     <hibernate.version>6.6.53.Final</hibernate.version>
     <!-- Spring Boot sets its own version, so use only what Caffeine 3.1 has. -->
     <caffeine.version>3.2.2</caffeine.version>
+    <!-- This artifact has its own packages, so it does not meet an application's Kryo. -->
+    <kryo.version>5.6.2</kryo.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -151,6 +153,7 @@
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>
       <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>${htm.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
+      <dependency><groupId>com.esotericsoftware.kryo</groupId><artifactId>kryo5</artifactId><version>${kryo.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>

@@ -39,6 +39,7 @@
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-spring-boot-starter</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-testing</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>com.esotericsoftware.kryo</groupId><artifactId>kryo5</artifactId></dependency>
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
 
@@ -164,6 +165,7 @@
               <filters>
                 <!-- These stay whole, with all that they refer to. JarContentTest finds classes that are named only in a string. -->
                 <filter><artifact>io.whatnot:*</artifact><includes><include>**</include></includes></filter>
+                <filter><artifact>com.esotericsoftware.kryo:*</artifact><includes><include>com/**</include></includes></filter>
                 <filter><artifact>com.github.ben-manes.caffeine:*</artifact><includes><include>**</include></includes></filter>
                 <filter><artifact>com.nimbusds:*</artifact><includes><include>**/JavaTimeTypeAdapters*</include></includes><excludeDefaults>false</excludeDefaults></filter>
                 <filter><artifact>io.grpc:*</artifact><includes><include>**</include></includes></filter>
@@ -195,6 +197,7 @@
               <relocations>
                 <relocation><pattern>com.alipay</pattern><shadedPattern>shaded.whatnot.com.alipay</shadedPattern></relocation>
                 <relocation><pattern>com.codahale</pattern><shadedPattern>shaded.whatnot.com.codahale</shadedPattern></relocation>
+                <relocation><pattern>com.esotericsoftware</pattern><shadedPattern>shaded.whatnot.com.esotericsoftware</shadedPattern></relocation>
                 <relocation><pattern>com.github.benmanes</pattern><shadedPattern>shaded.whatnot.com.github.benmanes</shadedPattern></relocation>
                 <relocation><pattern>com.google</pattern><shadedPattern>shaded.whatnot.com.google</shadedPattern></relocation>
                 <relocation><pattern>com.lmax</pattern><shadedPattern>shaded.whatnot.com.lmax</shadedPattern></relocation>

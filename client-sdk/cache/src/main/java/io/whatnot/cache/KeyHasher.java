@@ -1,6 +1,7 @@
 package io.whatnot.cache;
 
 import io.whatnot.cache.internal.Collations;
+import io.whatnot.cache.internal.TenantKey;
 import io.whatnot.client.internal.coherence.KeyHash;
 import io.whatnot.core.model.CacheKeys;
 import java.util.Arrays;
@@ -34,7 +35,7 @@ final class KeyHasher {
 
     /** Also refuses a wrong key. */
     String textOf(Object key) {
-        String text = keyText.apply(Objects.requireNonNull(key, "the key is null"));
+        String text = keyText.apply(TenantKey.plain(Objects.requireNonNull(key, "the key is null")));
         return Objects.requireNonNull(text, "keyText has returned null, but must give each key a text");
     }
 
@@ -62,7 +63,7 @@ final class KeyHasher {
         LongStream.Builder all = LongStream.builder().add(grouping);
         Arrays.stream(items, 1, items.length).forEach(all);
         for (Function<Object, ? extends @Nullable Object> function : groupings) {
-            Object group = function.apply(key);
+            Object group = function.apply(TenantKey.plain(key));
             if (group != null) {
                 itemsOfGroup(group).forEach(all);
             }

@@ -92,7 +92,7 @@ public final class Evictions {
 
     synchronized boolean has(TransactionalCache<?> cache, Object key) {
         Batch batch = batches.get(cache);
-        return batch != null && (batch.all != null || batch.hasGroup || batch.keys.containsKey(key));
+        return batch != null && (batch.all != null || batch.hasGroup || batch.keys.containsKey(TenantKey.plain(key)));
     }
 
     /** Leaves them to a transaction. */

@@ -1,5 +1,8 @@
 package io.whatnot.hibernate;
 
+import org.hibernate.cache.spi.RegionFactory;
+import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
+import org.hibernate.cache.internal.NoCachingRegionFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -133,6 +136,20 @@ final class CacheOptionsTest extends TwoInstances {
                         "[prodcts] have no effect",
                         "hibernate.whatnot.replica_lag has no effect",
                         "but it is not in use");
+    }
+
+    @SuppressWarnings("serial")
+    public static final class OtherProvider extends NoCachingRegionFactory {}
+
+    @Test
+    void aProviderThatHibernateChoosesInPlaceOfOursIsRefused() {
+        Configuration configuration = new Configuration(new BootstrapServiceRegistryBuilder()
+                        .applyStrategySelector(RegionFactory.class, "other", OtherProvider.class)
+                        .build())
+                .setProperty("hibernate.cache.region.factory-class", "whatnot");
+        configuration.getProperties().put("hibernate.connection.datasource", database);
+
+        assertThatThrownBy(configuration::buildSessionFactory).hasStackTraceContaining("Hibernate has chosen");
     }
 
     @Test

@@ -28,6 +28,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     connection pool.
  * @param replicaLag The largest lag of the database's replicas, for Spring's caches and Hibernate's, also if enabled is false. Nothing
  *     that was written within this time before a load is stored. From 0s to 1h. Default: 5s if a data source routes, and otherwise 0s.
+ * @param watchDataSources Whether the caches see the statements of all data sources, also if enabled is false. Default: true if any
+ *     cache is on.
+ * @param trustRegionFactory Whether another provider of Hibernate's second-level cache is known to have no old entities.
  * @param defaults The options of all caches.
  * @param caches The options of single caches, by their names.
  */
@@ -37,6 +40,8 @@ record CacheProperties(
         @DefaultValue("100") int cachesMax,
         @DefaultValue("4") int waitingMax,
         @Nullable Duration replicaLag, // Replicas reads it, because Hibernate's cache needs it without this bean
+        @Nullable Boolean watchDataSources, // so does TablesConfiguration
+        @DefaultValue("false") boolean trustRegionFactory, // and SecondLevelCaches
         @DefaultValue Options defaults,
         @DefaultValue Map<String, Options> caches) {
     /**
@@ -50,7 +55,7 @@ record CacheProperties(
      * @param readerTimeout How long this process serves entries without hearing from the cluster, and so delays others if it dies. Default: 2500ms.
      * @param replicaLag The largest lag of the replicas that its loaders read. Default: whatnot.cache.replica-lag.
      * @param groupBy An expression on the key that names its group, such as [0] for the first of several arguments. Default: none.
-     * @param storeByCopy Whether values are kept serialized, so that each reader gets a copy. Default: false.
+     * @param storeByCopy Whether each reader gets its own copy of a mutable value. Default: true.
      * @param cacheAside Whether a put after a miss of that key on the same thread stores the value, instead of evicting it. Default: false.
      * @param tables The tables that the cache's values come from. Each change of them through the DataSource empties the cache.
      *     Only for single caches. Default: none.
@@ -115,9 +120,9 @@ record CacheProperties(
         caches.keySet().forEach(name -> applyTo(name, CoherentCache.in(namespace, "/caches/" + SubPath.escape(name))));
         CoherentCacheManager manager = new CoherentCacheManager(namespace, cachesMax, this::applyTo);
         Options.set("whatnot.cache.waiting-max", waitingMax, manager::waitingMax);
-        manager.storeByCopy(name -> isOn(name, Options::storeByCopy));
-        manager.cacheAside(name -> isOn(name, Options::cacheAside));
-        if (tables != null) {
+        manager.storeByCopy(name -> isOn(name, Options::storeByCopy, true));
+        manager.cacheAside(name -> isOn(name, Options::cacheAside, false));
+        if (tables != null && !tablesByCache().isEmpty()) {
             Set<String> withTables = tablesByCache().keySet();
             manager.guardReads(name -> tables.guardOf(name, withTables.contains(keyOf(name))));
         }
@@ -139,9 +144,9 @@ record CacheProperties(
                         .orElse(cache);
     }
 
-    private boolean isOn(String name, Function<Options, @Nullable Boolean> option) {
+    private boolean isOn(String name, Function<Options, @Nullable Boolean> option, boolean byDefault) {
         Boolean own = option.apply(caches.getOrDefault(keyOf(name), defaults));
-        return own != null ? own : Objects.requireNonNullElse(option.apply(defaults), false);
+        return own != null ? own : Objects.requireNonNullElse(option.apply(defaults), byDefault);
     }
 
     /** The tables of each cache that has some, as they were written. */

@@ -1,9 +1,12 @@
 package io.whatnot.spring;
 
 import io.whatnot.cache.CoherentCache;
+import io.whatnot.cache.internal.Declaration;
+import io.whatnot.cache.internal.Declarations;
 import io.whatnot.cache.internal.WaitLimit;
 import io.whatnot.client.Namespace;
-import io.whatnot.client.internal.base.ClassPath;
+import io.whatnot.client.internal.coherence.Coherence;
+import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.SubPath;
 import io.whatnot.spring.cache.Adapter;
 import io.whatnot.spring.cache.CacheAnnotations;
@@ -11,14 +14,18 @@ import io.whatnot.spring.cache.NamedCache;
 import io.whatnot.spring.cache.ReadGuard;
 import io.whatnot.spring.cache.SpringKeyText;
 import io.whatnot.spring.cache.SpringTransactions;
+import io.whatnot.spring.cache.Tenants;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -54,30 +61,31 @@ import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
  * the web request. Under {@code SUPPORTS} or {@code NOT_SUPPORTED} without a transaction, and inside a transaction of another manager, it
  * stores nothing. If loaders read from replicas, set {@link CoherentCache.Builder#replicaLag} in the options.
  *
+ * <p><b>Values</b> that a caller could change are {@linkplain #storeByCopy copied}. Each {@linkplain CurrentTenant tenant} has its own.
+ *
  * <p><b>Keys</b> may be of any class. Those without a {@linkplain io.whatnot.cache.KeyText text} are evicted with all others. Arguments in a
  * {@code SimpleKey} count one by one, and may be arrays. Evicting a {@link io.whatnot.cache.KeyGroup} evicts all its keys.
  */
 public final class CoherentCacheManager implements CacheManager, BeanFactoryAware, SmartInitializingSingleton {
     private static final int CACHES_MAX_DEFAULT = 100;
+    private static final String ROOT = "/caches";
 
     private final Namespace namespace;
     private final int cachesMax;
     private final BiConsumer<String, CoherentCache.Builder<Object>> options;
     private final NamedCache.Shared shared = new NamedCache.Shared(
             Adapter.HAS_TRANSACTIONS ? SpringTransactions::current : () -> null,
+            this::tenant,
             this::errorHandler,
             new WaitLimit("whatnot.cache.waiting-max"));
 
     private final Map<String, NamedCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<NamedCache>> listeners = new ArrayList<>();
-    private Predicate<String> storesByCopy = name -> false;
+    private Predicate<String> storesByCopy = name -> true;
     private Predicate<String> isCacheAside = name -> false;
     private @Nullable Function<String, ReadGuard> guards;
 
-    /** Taken now, because the first user of a cache may be a thread of the common pool, which has another. */
-    private final ClassLoader classes =
-            Objects.requireNonNullElseGet(ClassPath.contextLoader(), ClassLoader::getSystemClassLoader);
-
+    private volatile @Nullable Tenants tenants;
     private Duration defaultReplicaLag = Duration.ZERO;
     private @Nullable BeanFactory beans;
 
@@ -106,8 +114,8 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     }
 
     /**
-     * Lets the caches with these names keep their values serialized, so that each reader gets a copy, as from Redis. A caller
-     * can then change what it has got. The values must be {@link java.io.Serializable}.
+     * Chooses the caches in which each reader gets its own copy of a mutable value, so that it can change what it has got. By default
+     * these are all. They share deeply immutable values, and don't store what they can't copy. The others share every value.
      *
      * @throws IllegalStateException if a cache was used already
      */
@@ -166,6 +174,31 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
         cache.core().adapted().defaultReplicaLag(defaultReplicaLag);
     }
 
+    void tenants(Tenants known) {
+        tenants = known;
+    }
+
+    private @Nullable Object tenant() {
+        Tenants known = tenants;
+        return known == null ? null : known.current();
+    }
+
+    /** Returns what completes when no process serves or stores the values of these caches, which this one need not have. */
+    private CompletableFuture<Void> hideWhile(Set<String> names, BooleanSupplier goesOn) {
+        return CompletableFuture.allOf(names.stream()
+                .map(name -> Coherence.writerOf(namespace, pathOf(name)).hideWhile(CacheKeys.ALL.items(), goesOn))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    static String pathOf(String cache) {
+        return ROOT + "/" + SubPath.escape(cache);
+    }
+
+    /** Tells the other instances what this one evicts. The caller must close the result. */
+    Declarations declare(Declaration own) {
+        return new Declarations(namespace, ROOT, own, this::hideWhile, Adapter.LOG);
+    }
+
     WaitLimit waitLimit() {
         return shared.waitLimit();
     }
@@ -207,7 +240,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
                 name,
                 build(name),
                 new NamedCache.Options(
-                        storesByCopy.test(name) ? applicationsClasses() : null,
+                        storesByCopy.test(name),
                         isCacheAside.test(name),
                         guards == null ? ReadGuard.NONE : guards.apply(name)),
                 shared);
@@ -217,17 +250,10 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
         return cache;
     }
 
-    private ClassLoader applicationsClasses() {
-        ClassLoader ofBeans =
-                beans instanceof ConfigurableListableBeanFactory factory ? factory.getBeanClassLoader() : null;
-        return ofBeans != null ? ofBeans : classes;
-    }
-
     private CoherentCache<Object, ValueWrapper> build(String name) {
         try {
-            CoherentCache.Builder<Object> builder = CoherentCache.in(namespace, "/caches/" + SubPath.escape(name))
-                    .announcesChanges()
-                    .keyText(new SpringKeyText(name));
+            CoherentCache.Builder<Object> builder =
+                    CoherentCache.in(namespace, pathOf(name)).announcesChanges().keyText(new SpringKeyText(name));
             options.accept(name, builder);
             return builder.build();
         } catch (IllegalArgumentException e) {

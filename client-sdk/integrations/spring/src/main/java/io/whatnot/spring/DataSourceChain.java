@@ -1,13 +1,17 @@
 package io.whatnot.spring;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.whatnot.spring.cache.Tenants;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -27,7 +31,10 @@ final class DataSourceChain {
     private static final boolean HAS_SPRING_JDBC = has("org.springframework.jdbc.datasource.DelegatingDataSource");
     private static final boolean HAS_HIKARI = has("com.zaxxer.hikari.HikariDataSource");
 
+    private static final String BAOMIDOU_ROUTER = "com.baomidou.dynamic.datasource.ds.AbstractRoutingDataSource";
+
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final List<DataSource> routers = new ArrayList<>();
     private boolean routesByKey;
     private boolean routesReads;
 
@@ -55,9 +62,34 @@ final class DataSourceChain {
         return routesByKey || routesReads;
     }
 
-    /** Whether the application chooses the database, perhaps by a tenant. */
-    boolean routesByKey() {
-        return routesByKey;
+    /** Each may choose the database by a tenant. A lazy or scoped one is seen when it is created. */
+    void addRoutersTo(Tenants tenants) {
+        for (DataSource router : routers) {
+            List<Method> choices = choicesOf(router);
+            choices.forEach(ReflectionUtils::makeAccessible);
+            Method first = choices.get(0);
+            tenants.addRouter(
+                    router,
+                    choices.size() == 1
+                            ? () -> ReflectionUtils.invokeMethod(first, router)
+                            : () -> choices.stream()
+                                    .map(choice -> ReflectionUtils.invokeMethod(choice, router))
+                                    .toList());
+        }
+    }
+
+    /** The methods by which it chooses. A subclass that finds the target itself may have no key. */
+    private static List<Method> choicesOf(DataSource router) {
+        return Stream.of("determineCurrentLookupKey", "determineTargetDataSource", "determineDataSource")
+                .flatMap(name -> Stream.ofNullable(ReflectionUtils.findMethod(router.getClass(), name)))
+                .filter(method -> !method.getName().equals("determineTargetDataSource")
+                        || !method.getDeclaringClass().getName().startsWith("org.springframework.jdbc."))
+                .toList();
+    }
+
+    static boolean hasSuperclass(Object bean, String name) {
+        return Stream.<Class<?>>iterate(bean.getClass(), Objects::nonNull, Class::getSuperclass)
+                .anyMatch(type -> type.getName().equals(name));
     }
 
     /**
@@ -94,6 +126,7 @@ final class DataSourceChain {
             behind.add(AopProxyUtils.getSingletonTarget(proxy));
         } else if (HAS_SPRING_JDBC && source instanceof AbstractRoutingDataSource router) {
             routesByKey = true;
+            routers.add(router);
             behind.addAll(router.getResolvedDataSources().values());
             behind.add(router.getResolvedDefaultDataSource());
         } else if (HAS_SPRING_JDBC && source instanceof DelegatingDataSource wrapper) {
@@ -108,6 +141,8 @@ final class DataSourceChain {
                 corrections.add(Hikari.isolationOf(pool));
             }
             behind.add(pool.getDataSource());
+        } else if (hasSuperclass(source, BAOMIDOU_ROUTER)) {
+            routers.add(source);
         } else {
             behind.add(unwrap(source));
         }

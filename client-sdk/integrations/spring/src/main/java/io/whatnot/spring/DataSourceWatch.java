@@ -3,8 +3,9 @@ package io.whatnot.spring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -23,7 +24,6 @@ final class DataSourceWatch implements BeanPostProcessor, SmartInitializingSingl
 
     private final List<CoherentCacheManager> managers = new ArrayList<>();
     private boolean routes;
-    private boolean routesByKey;
 
     DataSourceWatch(ConfigurableBeanFactory beans, Environment environment, Replicas replicas) {
         this.beans = beans;
@@ -47,16 +47,20 @@ final class DataSourceWatch implements BeanPostProcessor, SmartInitializingSingl
     /** Finds the beans that are older than this one, or belong to a parent context. */
     @Override
     public void afterSingletonsInstantiated() {
+        forEachSingleton(beans, (name, bean) -> see(bean, name));
+    }
+
+    static void forEachSingleton(BeanFactory beans, BiConsumer<String, Object> action) {
         BeanFactory next = beans;
         while (next instanceof ConfigurableBeanFactory factory) {
             for (String name : factory.getSingletonNames()) {
-                see(factory.getSingleton(name), name);
+                Optional.ofNullable(factory.getSingleton(name)).ifPresent(bean -> action.accept(name, bean));
             }
             next = factory.getParentBeanFactory();
         }
     }
 
-    private void see(@Nullable Object bean, String name) {
+    private void see(Object bean, String name) {
         if (bean instanceof CoherentCacheManager manager) {
             add(manager);
         } else if (bean instanceof DataSource) {
@@ -73,7 +77,6 @@ final class DataSourceWatch implements BeanPostProcessor, SmartInitializingSingl
 
     private synchronized void add(DataSourceChain chain, String name) {
         routes |= chain.routes();
-        routesByKey |= chain.routesByKey();
         try {
             chain.endOldSnapshots();
         } catch (IllegalStateException hasStarted) {
@@ -93,8 +96,5 @@ final class DataSourceWatch implements BeanPostProcessor, SmartInitializingSingl
                 .isBound();
         replicas.lagFor(routes && !hasOwnLag)
                 .ifPresent(lag -> managers.forEach(manager -> manager.defaultReplicaLag(lag)));
-        if (routesByKey) {
-            replicas.warnOfTenants();
-        }
     }
 }

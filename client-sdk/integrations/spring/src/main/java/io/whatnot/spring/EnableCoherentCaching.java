@@ -17,5 +17,6 @@ import org.springframework.context.annotation.Import;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
-@Import({CoherentCacheAdvice.class, DefaultCacheManager.class, DefaultCacheManager.Annotations.class})
+@Import({CoherentCacheAdvice.class, DefaultCacheManager.class, DefaultCacheManager.Annotations.class, TenantWatch.class
+})
 public @interface EnableCoherentCaching {}

@@ -11,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 
 /**
  * Lets a {@code @DataJpaTest} start with Whatnot's second-level cache; the files {@code AutoConfigureDataJpa.imports} name it. Such a
@@ -20,7 +21,7 @@ import org.springframework.context.annotation.Role;
 @ConditionalOnClass(
         name = {"org.hibernate.SessionFactory", "org.springframework.orm.jpa.AbstractEntityManagerFactoryBean"})
 @ConditionalOnMissingBean(SecondLevelCaches.class)
-@Import(Replicas.class)
+@Import({Replicas.class, TenantWatch.class, TablesConfiguration.class})
 class JpaSliceAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -30,8 +31,8 @@ class JpaSliceAutoConfiguration {
 
     @Bean
     static SecondLevelCaches whatnotSliceSecondLevelCaches(
-            ConfigurableListableBeanFactory beans, Replicas replicas, OwnCluster cluster) {
-        return new SecondLevelCaches(beans, replicas, false, cluster::namespace);
+            ConfigurableListableBeanFactory beans, Environment environment, Replicas replicas, OwnCluster cluster) {
+        return new SecondLevelCaches(beans, environment, replicas, false, cluster::namespace);
     }
 
     /** It starts only when a persistence unit uses it. No condition can tell that, because a customizer may ask for the cache. */

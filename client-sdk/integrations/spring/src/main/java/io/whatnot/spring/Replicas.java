@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
-/** Decides the replicas' lag for Spring's caches and for Hibernate's, and logs each of its doubts once. */
+/** Decides the replicas' lag for Spring's caches and for Hibernate's, and logs an assumption once. */
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE) // post-processors use it
 final class Replicas {
     private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
@@ -20,7 +20,6 @@ final class Replicas {
 
     private final Environment environment;
     private final AtomicBoolean hasAssumed = new AtomicBoolean();
-    private final AtomicBoolean hasWarnedOfTenants = new AtomicBoolean();
 
     Replicas(Environment environment) {
         this.environment = environment;
@@ -55,12 +54,5 @@ final class Replicas {
                     PROPERTY);
         }
         return Optional.of(lag != null ? lag : ASSUMED);
-    }
-
-    void warnOfTenants() {
-        if (!hasWarnedOfTenants.getAndSet(true)) {
-            LOG.warn(
-                    "The application has an AbstractRoutingDataSource. If it routes by tenant, a cache can give one tenant the data of another: tenants share entries unless the key names them. Put the tenant into each key of Spring's caches, and give Hibernate a CurrentTenantIdentifierResolver with multi-tenancy. If it routes only to replicas, you need not do anything; logging.level.io.whatnot.spring.Replicas=error turns this warning off.");
-        }
     }
 }

@@ -3,9 +3,13 @@ package io.whatnot.spring;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.cache.internal.CacheCounts;
+import io.whatnot.cache.internal.SecondLevelCache;
 import io.whatnot.client.Namespace;
 import io.whatnot.hibernate.internal.CacheOptions;
 import io.whatnot.hibernate.internal.CoherentRegionFactory;
+import io.whatnot.hibernate.internal.Host;
+import io.whatnot.spring.cache.Tenants;
+import io.whatnot.spring.tables.TableCaches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,31 +17,33 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.hibernate.cache.spi.CacheImplementor;
 import org.hibernate.cfg.CacheSettings;
-import org.hibernate.cfg.Environment;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.util.ClassUtils;
 
 /**
- * Passes the namespace and the replicas' lag to each persistence unit that asks for Whatnot's second-level cache, and warns of those with another. It sees the
+ * Connects each persistence unit that asks for Whatnot's second-level cache with the application, and refuses those with another. It sees the
  * factory beans, so it also serves those that the application defines.
  */
 final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSingleton {
     static final String MODULE = "io.whatnot.hibernate.internal.CoherentRegionFactory";
+    private static final String TRUST = "whatnot.cache.trust-region-factory";
     private static final String REPLICA_LAG = "hibernate.cache.whatnot.replica_lag";
 
     private final ConfigurableListableBeanFactory beans;
     private final Replicas replicas;
+    private final Environment environment;
     private final boolean hasSpringsCaches;
     private final @Nullable Supplier<Namespace> standIn;
     private final AtomicBoolean hasStarted = new AtomicBoolean();
@@ -52,10 +58,12 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
      */
     SecondLevelCaches(
             ConfigurableListableBeanFactory beans,
+            Environment environment,
             Replicas replicas,
             boolean hasSpringsCaches,
             @Nullable Supplier<Namespace> standIn) {
         this.beans = beans;
+        this.environment = environment;
         this.replicas = replicas;
         this.hasSpringsCaches = hasSpringsCaches;
         this.standIn = standIn;
@@ -70,6 +78,8 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
             if (is(settings, CacheSettings.CACHE_REGION_FACTORY, "whatnot") && !isOff) {
                 passNamespace(settings);
                 passReplicaLag(unit);
+                requireWatchedDataSources();
+                settings.put(CacheOptions.HOST, Units.hostOf(name, this));
                 coherent.put(name, unit);
             } else if (!isOff) {
                 others.put(name, unit);
@@ -96,21 +106,18 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
                         wish + "whatnot.namespace is not set",
                         "Set the same namespace in all instances, such as whatnot.namespace=shop.");
             }
-            settings.put(CacheOptions.NAMESPACE, new AfterStart(namespace, hasStarted));
+            settings.put(CacheOptions.NAMESPACE, namespace);
         }
     }
 
-    /** Spring Data opens a session while it builds a repository, and the client may need a bean that waits for that repository. */
-    private record AfterStart(Supplier<Namespace> namespace, AtomicBoolean hasStarted)
-            implements Supplier<Namespace>, BooleanSupplier {
-        @Override
-        public Namespace get() {
-            return namespace.get();
-        }
-
-        @Override
-        public boolean getAsBoolean() {
-            return hasStarted.get();
+    private void requireWatchedDataSources() {
+        if (beans.getBeanNamesForType(TableCaches.class, false, false).length == 0
+                && beans.getBeanNamesForType(DataSource.class, false, false).length > 0
+                && TablesConfiguration.settingIn(environment).isEmpty()) {
+            throw new WrongPropertyException(
+                    "your code sets " + CacheSettings.CACHE_REGION_FACTORY
+                            + " to whatnot, which is too late for the cache to see plain JDBC and migrations",
+                    "Also set " + TablesConfiguration.PROPERTY + "=true.");
         }
     }
 
@@ -132,11 +139,9 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
         List<@Nullable Object> sources = new ArrayList<>(settings.values()); // a setting may have the data source too
         sources.add(unit.getDataSource());
         DataSourceChain chain = DataSourceChain.of(sources);
-        if (chain.routesByKey()) {
-            replicas.warnOfTenants();
-        }
-        boolean hasOwnLag =
-                hasLag(settings) || hasLag(Environment.getProperties()); // those of hibernate.properties and the JVM
+        chain.addRoutersTo(beans.getBean(TenantWatch.class).tenants);
+        boolean hasOwnLag = hasLag(settings)
+                || hasLag(org.hibernate.cfg.Environment.getProperties()); // those of hibernate.properties and the JVM
         replicas.lagFor(chain.routes() && !hasOwnLag)
                 .filter(lag -> !hasOwnLag)
                 .ifPresent(lag -> settings.put(REPLICA_LAG, lag.toMillis() + "ms"));
@@ -148,33 +153,64 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
 
     @Override
     public void afterSingletonsInstantiated() {
+        if (beans.getBeanNamesForType(TableCaches.class, false, false).length > 0) {
+            // A lazy unit must hear of the statements before its first use too.
+            beans.getBeansOfType(AbstractEntityManagerFactoryBean.class);
+            beans.getBean(TablesStart.class).afterSingletonsInstantiated();
+        }
         hasStarted.set(true);
-        coherent.forEach((name, unit) -> {
-            for (String namespace : namespaceBeans()) {
-                beans.registerDependentBean(namespace, name); // beans may still write while they are destroyed
-            }
-            beans.getBeanProvider(CoherentCacheManager.class)
-                    .ifUnique(manager -> ((CoherentRegionFactory)
-                                    cacheOf(unit).orElseThrow().getRegionFactory())
-                            .share(manager.waitLimit()));
-        });
+        coherent.forEach((name, unit) -> start(name, unit));
         if (hasSpringsCaches) {
-            others.forEach((name, unit) -> cacheOf(unit).ifPresent(cache -> warnOf(name, cache)));
+            others.forEach((name, unit) -> cacheOf(unit)
+                    .ifPresent(cache ->
+                            refuseOther(name, (SessionFactoryImplementor) unit.getNativeEntityManagerFactory())));
         }
     }
 
-    private static void warnOf(String unit, CacheImplementor cache) {
+    private void start(String name, AbstractEntityManagerFactoryBean unit) {
+        for (String namespace : namespaceBeans()) {
+            beans.registerDependentBean(namespace, name); // beans may still write while they are destroyed
+        }
+        for (String database : beans.getBeanNamesForType(DataSource.class, false, false)) {
+            TablesStart.closeClientAfterUsersOf(database, beans);
+        }
+        CoherentRegionFactory regions =
+                (CoherentRegionFactory) cacheOf(unit).orElseThrow().getRegionFactory();
+        beans.getBeanProvider(CoherentCacheManager.class).ifUnique(manager -> Units.share(manager, unit));
+        if (!ElasticProperties.exitsOnRefresh()) {
+            regions.join();
+        }
+    }
+
+    /** Spring's caches would keep what they load from it. Entities that never change can't be old. */
+    private void refuseOther(String unit, SessionFactoryImplementor factory) {
+        CacheImplementor cache = factory.getCache();
         Set<String> regions = cache.getCacheRegionNames();
+        String provider = cache.getRegionFactory().getClass().getName();
         if (regions != null
                 && !regions.isEmpty()
-                && !cache.getRegionFactory().getClass().getName().equals(MODULE)) {
-            LoggerFactory.getLogger("io.whatnot.hibernate")
-                    .warn(
-                            "Spring's caches are coherent, but Hibernate's second-level cache of \"{}\" uses {}, and can serve entities that another instance has changed. Set spring.jpa.properties.{}=whatnot. Without whatnot-all, also add io.whatnot:whatnot-hibernate.",
-                            unit,
-                            cache.getRegionFactory().getClass().getName(),
-                            CacheSettings.CACHE_REGION_FACTORY);
+                && !provider.equals(MODULE)
+                && cachesMutableData(factory)
+                && !Binder.get(environment).bind(TRUST, Boolean.class).orElseGet(() -> false)) {
+            throw new WrongPropertyException(
+                    "Spring's caches are coherent, but Hibernate's second-level cache of \"" + unit + "\" uses "
+                            + provider + ", and can give them entities that another instance has changed",
+                    "Set spring.jpa.properties." + CacheSettings.CACHE_REGION_FACTORY
+                            + "=whatnot; without whatnot-all, also add io.whatnot:whatnot-hibernate. If all instances share that cache, set "
+                            + TRUST + "=true.");
         }
+    }
+
+    private static boolean cachesMutableData(SessionFactoryImplementor factory) {
+        AtomicBoolean found =
+                new AtomicBoolean(factory.getSessionFactoryOptions().isQueryCacheEnabled());
+        factory.getMappingMetamodel()
+                .forEachEntityDescriptor(
+                        entity -> found.compareAndSet(false, entity.canReadFromCache() && entity.isMutable()));
+        factory.getMappingMetamodel()
+                .forEachCollectionDescriptor(
+                        collection -> found.compareAndSet(false, collection.hasCache() && collection.isMutable()));
+        return found.get();
     }
 
     /** Empty if the provider is not Hibernate. */
@@ -190,13 +226,46 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
     List<Region> regions() {
         List<Region> all = new ArrayList<>();
         coherent.forEach(
-                (name, unit) -> all.addAll(Regions.of(name, cacheOf(unit).orElseThrow())));
+                (name, unit) -> all.addAll(Units.regionsOf(name, cacheOf(unit).orElseThrow())));
         return all;
     }
 
     /** A class of its own, because Spring reflects on the methods of a bean, and the module may be absent. */
-    private static final class Regions {
-        static List<Region> of(String unit, CacheImplementor cache) {
+    private static final class Units {
+        static void share(CoherentCacheManager manager, AbstractEntityManagerFactoryBean unit) {
+            ((CoherentRegionFactory) cacheOf(unit).orElseThrow().getRegionFactory()).share(manager.waitLimit());
+        }
+
+        static Object hostOf(String unit, SecondLevelCaches all) {
+            Tenants tenants = all.beans.getBean(TenantWatch.class).tenants;
+            TableCaches statements =
+                    all.beans.getBeanProvider(TableCaches.class).getIfAvailable();
+            String application = CacheDeclaration.applicationOf(all.environment, all.beans);
+            return new Host() {
+                /** Spring Data opens a session while it builds a repository, and the client may need a bean that waits for that repository. */
+                @Override
+                public boolean hasStarted() {
+                    return all.hasStarted.get();
+                }
+
+                @Override
+                public String application() {
+                    return application.isEmpty() ? "" : application + " " + unit;
+                }
+
+                @Override
+                public @Nullable Object tenant() {
+                    return tenants.current();
+                }
+
+                @Override
+                public Runnable showStatementsTo(SecondLevelCache cache) {
+                    return statements == null ? () -> {} : statements.showStatementsTo(cache);
+                }
+            };
+        }
+
+        static List<Region> regionsOf(String unit, CacheImplementor cache) {
             List<Region> all = new ArrayList<>();
             ((CoherentRegionFactory) cache.getRegionFactory())
                     .regions()

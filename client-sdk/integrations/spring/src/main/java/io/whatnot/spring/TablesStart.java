@@ -5,8 +5,8 @@ import io.whatnot.spring.cache.CacheAnnotations;
 import io.whatnot.spring.cache.NamedCache;
 import io.whatnot.spring.tables.Spelling;
 import io.whatnot.spring.tables.TableCaches;
-import io.whatnot.spring.tables.TableName;
 import io.whatnot.spring.tables.WrongTableException;
+import jakarta.persistence.EntityManagerFactory;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -14,9 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -32,46 +34,75 @@ final class TablesStart implements SmartInitializingSingleton {
     private static final String OR_BY_HAND = ", or remove the property and evict by hand.";
 
     private final TableCaches caches;
-    private final CacheProperties properties;
+    private final UnaryOperator<String> keyOf;
     private final Map<String, List<String>> lists;
     private final List<String> declaredNames;
     private final ConfigurableListableBeanFactory beans;
 
-    /** @param declaredNames those of caches that no annotation may have */
+    private volatile boolean hasEnded;
+
+    /**
+     * @param keyOf how the lists spell the name of a cache
+     * @param declaredNames those of caches that no annotation may have
+     */
     TablesStart(
             TableCaches caches,
-            CacheProperties properties,
+            Map<String, List<String>> lists,
+            UnaryOperator<String> keyOf,
             List<String> declaredNames,
             ConfigurableListableBeanFactory beans) {
         this.caches = caches;
-        this.properties = properties;
-        this.lists = properties.tablesByCache();
+        this.keyOf = keyOf;
+        this.lists = lists;
         this.declaredNames = declaredNames;
         this.beans = beans;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (lists.isEmpty() || ElasticProperties.exitsOnRefresh()) {
-            return;
+        if (hasEnded) {
+            return; // second-level caches have asked for it
+        } else if (lists.isEmpty() || ElasticProperties.exitsOnRefresh()) {
+            caches.start(Map.of(), List.of());
+        } else {
+            startLists();
         }
+        hasEnded = true;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    private Set<String> usedNames() {
+        Set<String> used = new LinkedHashSet<>(new CacheAnnotations(beans).cacheNames());
+        used.addAll(declaredNames);
+        return used;
+    }
+
+    /** In the spellings of the lists and of the code. */
+    List<String> namesWithTables() {
+        return lists.isEmpty()
+                ? List.of()
+                : Stream.concat(lists.keySet().stream(), usedNames().stream())
+                        .filter(name -> lists.containsKey(keyOf.apply(name)))
+                        .distinct()
+                        .toList();
+    }
+
+    private void startLists() {
         refuseJta();
         NamedBeanHolder<DataSource> database = database();
         CoherentCacheManager manager = manager();
-        if (has("org.hibernate.SessionFactory") && has("org.springframework.orm.jpa.EntityManagerFactoryInfo")) {
-            refuseTablesOf(CachedTables.ofHibernate(
-                    beans)); // it also waits for a schema that Hibernate creates in the background
+        if (has("jakarta.persistence.EntityManagerFactory")
+                && has("org.springframework.orm.jpa.EntityManagerFactoryInfo")) {
+            awaitSchemaOfJpa();
         }
-        Set<String> used = new LinkedHashSet<>(new CacheAnnotations(beans).cacheNames());
-        used.addAll(declaredNames);
-        refuseMisspelledCaches(used);
+        refuseMisspelledCaches(usedNames());
         Map<NamedCache, List<String>> byCache = new LinkedHashMap<>();
-        Stream.concat(lists.keySet().stream(), used.stream()).forEach(name -> {
-            List<String> tables = lists.get(properties.keyOf(name));
-            if (tables != null) {
-                byCache.put(manager.named(name), tables);
-            }
-        });
+        namesWithTables()
+                .forEach(
+                        name -> byCache.put(manager.named(name), Objects.requireNonNull(lists.get(keyOf.apply(name)))));
         try {
             if (!caches.start(byCache, beginningWith(database.getBeanName()))) {
                 throw new WrongPropertyException(
@@ -83,7 +114,7 @@ final class TablesStart implements SmartInitializingSingleton {
         } catch (WrongTableException e) {
             throw new WrongPropertyException(e.problem(), e.action());
         }
-        closeClientAfterUsersOf(database.getBeanName());
+        closeClientAfterUsersOf(database.getBeanName(), beans);
     }
 
     private List<Supplier<DataSource>> beginningWith(String primary) {
@@ -140,21 +171,15 @@ final class TablesStart implements SmartInitializingSingleton {
                 "Remove that bean" + OR_BY_HAND);
     }
 
-    /** After a change by plain JDBC, the next load would get Hibernate's old entity. */
-    private void refuseTablesOf(Map<String, String> cachedByHibernate) {
-        lists.forEach((cache, tables) -> tables.forEach(table -> {
-            String role = cachedByHibernate.get(TableName.parse(table).table());
-            if (role != null) {
-                throw new WrongPropertyException(
-                        propertyOf(cache) + " has \"" + table + "\", which Hibernate's second-level cache keeps for "
-                                + role + ", so a load could get old values from there",
-                        "Remove @Cache and @Cacheable from " + role + OR_BY_HAND);
-            }
-        }));
+    /** A provider may create it in the background. */
+    private void awaitSchemaOfJpa() {
+        for (EntityManagerFactory unit : beans.getBeanProvider(EntityManagerFactory.class)) {
+            unit.isOpen();
+        }
     }
 
     /** Beans may still write while they are destroyed, and a closed client would refuse that. */
-    private void closeClientAfterUsersOf(String database) {
+    static void closeClientAfterUsersOf(String database, ConfigurableListableBeanFactory beans) {
         for (String client : beans.getBeanNamesForType(NamespaceManager.class, false, false)) {
             Set<String> users = reachable(database, beans::getDependentBeans);
             users.removeAll(reachable(client, beans::getDependenciesForBean));
@@ -174,11 +199,11 @@ final class TablesStart implements SmartInitializingSingleton {
 
     /** The cache that was meant would never be evicted. */
     private void refuseMisspelledCaches(Set<String> used) {
-        Set<String> keys = used.stream().map(properties::keyOf).collect(Collectors.toSet());
+        Set<String> keys = used.stream().map(keyOf).collect(Collectors.toSet());
         for (String listed : lists.keySet()) {
             for (String name : used) {
                 if (!keys.contains(listed)
-                        && !lists.containsKey(properties.keyOf(name))
+                        && !lists.containsKey(keyOf.apply(name))
                         && Spelling.isSimilar(listed, name)) {
                     throw new WrongPropertyException(
                             propertyOf(listed) + " is set, but the annotations name only the similar cache \"" + name

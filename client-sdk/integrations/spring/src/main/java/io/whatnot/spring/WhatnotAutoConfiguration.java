@@ -148,12 +148,13 @@ public class WhatnotAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(
             name = {"org.hibernate.SessionFactory", "org.springframework.orm.jpa.AbstractEntityManagerFactoryBean"})
-    @Import(Replicas.class)
+    @Import({Replicas.class, TenantWatch.class, TablesConfiguration.class})
     static class ForHibernate {
         @Bean
         static SecondLevelCaches whatnotSecondLevelCaches(
                 ConfigurableListableBeanFactory beans, Environment environment, Replicas replicas) {
-            return new SecondLevelCaches(beans, replicas, WhatnotCacheAutoConfiguration.isEnabledIn(environment), null);
+            return new SecondLevelCaches(
+                    beans, environment, replicas, WhatnotCacheAutoConfiguration.isEnabledIn(environment), null);
         }
 
         /** Its metrics. */

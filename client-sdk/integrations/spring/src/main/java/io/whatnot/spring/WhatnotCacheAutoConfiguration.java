@@ -124,7 +124,7 @@ public class WhatnotCacheAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = MODULE)
     @EnableConfigurationProperties(CacheProperties.class)
-    @Import({Replicas.class, TablesConfiguration.class})
+    @Import({Replicas.class, TenantWatch.class, TablesConfiguration.class})
     static class WithModule {
         @Bean
         static DataSourceWatch whatnotDataSourceWatch(
@@ -135,6 +135,12 @@ public class WhatnotCacheAutoConfiguration {
         @Bean
         static CoherentCacheAdvice whatnotCacheAdvice() {
             return new CoherentCacheAdvice();
+        }
+
+        @Bean
+        CacheDeclaration whatnotCacheDeclaration(
+                ConfigurableListableBeanFactory beans, CacheProperties properties, Environment environment) {
+            return new CacheDeclaration(beans, properties, environment);
         }
 
         @Bean

@@ -9,6 +9,7 @@ import io.whatnot.cache.KeyGroup;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -210,23 +211,21 @@ final class CachePropertiesTest {
 
     @Test
     void aChangedObjectDoesNotReachACacheThatStoresByCopy() {
-        withCaches("whatnot.cache.defaults.store-by-copy=true", "whatnot.cache.caches.shared.store-by-copy=false")
-                .run(context -> {
-                    CoherentCacheManager caches = context.getBean(CoherentCacheManager.class);
-                    for (String name : List.of("copied", "shared")) {
-                        for (int i = 0; i < 2; i++) { // a miss, and a hit
-                            caches.getCache(name)
-                                    .get(1, () -> new StringBuilder("10"))
-                                    .append("!");
-                        }
-                    }
-                    assertThat(caches.getCache("copied").get(1, StringBuilder.class))
-                            .hasToString("10");
-                    assertThat(caches.getCache("shared").get(1, StringBuilder.class))
-                            .hasToString("10!!");
-                    assertThatThrownBy(() -> caches.getCache("copied").get(2, Object::new))
-                            .hasMessageContainingAll("\"copied\" stores by copy", "Serializable");
-                });
+        withCaches("whatnot.cache.caches.shared.store-by-copy=false").run(context -> {
+            CoherentCacheManager caches = context.getBean(CoherentCacheManager.class);
+            for (String name : List.of("copied", "shared")) {
+                for (int i = 0; i < 2; i++) { // a miss, and a hit
+                    caches.getCache(name).get(1, () -> new StringBuilder("10")).append("!");
+                }
+            }
+            assertThat(caches.getCache("copied").get(1, StringBuilder.class)).hasToString("10");
+            assertThat(caches.getCache("shared").get(1, StringBuilder.class)).hasToString("10!!");
+            assertThat(caches.getCache("copied").<AtomicInteger>get(2, AtomicInteger::new))
+                    .hasValue(0);
+            assertThat(caches.getCache("copied").get(2))
+                    .as("what can't be copied")
+                    .isNull();
+        });
     }
 
     record Price(int cents) implements Serializable {}

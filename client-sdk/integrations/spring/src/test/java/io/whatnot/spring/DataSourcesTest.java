@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.whatnot.cache.CoherentCache;
+import io.whatnot.spring.cache.Tenants;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,7 +46,7 @@ import org.springframework.util.ReflectionUtils;
 @ExtendWith(OutputCaptureExtension.class)
 final class DataSourcesTest {
     private static final String ASSUMED = "assume replicas that lag by up to 5 s";
-    private static final String TENANTS = "tenants share entries";
+    private static final ThreadLocal<Boolean> IN_REQUEST = ThreadLocal.withInitial(() -> false);
     private static final String OF_UNIT = "hibernate.cache.whatnot.replica_lag";
 
     private final ApplicationContextRunner application = new ApplicationContextRunner()
@@ -85,13 +86,24 @@ final class DataSourcesTest {
     void aReadOnlyDataSourceIsSeenBehindProxies(DataSource source) {
         DataSourceChain chain = DataSourceChain.of(List.of(source));
         assertThat(chain.routes()).isTrue();
-        assertThat(chain.routesByKey()).isFalse();
+        assertThat(tenantOf(chain)).isNull();
     }
 
     @ParameterizedTest
     @MethodSource("routingByKey")
     void soIsARouter(DataSource source) {
-        assertThat(DataSourceChain.of(List.of(source)).routesByKey()).isTrue();
+        assertThat(tenantOf(DataSourceChain.of(List.of(source)))).isEqualTo("only");
+    }
+
+    private static Object tenantOf(DataSourceChain chain) {
+        Tenants tenants = new Tenants();
+        chain.addRoutersTo(tenants);
+        IN_REQUEST.set(true);
+        try {
+            return tenants.current();
+        } finally {
+            IN_REQUEST.remove();
+        }
     }
 
     @Test
@@ -142,7 +154,7 @@ final class DataSourcesTest {
                     assertThat(stores(context, "named")).isFalse();
                     assertThat(stores(context, "later")).isFalse();
                     assertThat(stores(context, "primary")).isTrue();
-                    assertThat(log).doesNotContain(ASSUMED, TENANTS);
+                    assertThat(log).doesNotContain(ASSUMED);
                 });
     }
 
@@ -247,7 +259,6 @@ final class DataSourcesTest {
                     assertAssumed(context, "products");
                     assertThat(log)
                             .containsOnlyOnce(ASSUMED)
-                            .containsOnlyOnce(TENANTS)
                             .contains("Set whatnot.cache.replica-lag")
                             .doesNotContain("not eligible for getting processed");
                 });
@@ -269,7 +280,7 @@ final class DataSourcesTest {
                         LocalContainerEntityManagerFactoryBean.class,
                         () -> unit(routerToH2(), Map.of("hibernate.cache.whatnot.replica-lag", "0s")))
                 .run(context -> assertThat(settingsOf(context, "own")).doesNotContainKey(OF_UNIT));
-        assertThat(log).doesNotContain(ASSUMED).containsOnlyOnce(TENANTS);
+        assertThat(log).doesNotContain(ASSUMED);
     }
 
     @Test
@@ -351,7 +362,7 @@ final class DataSourcesTest {
 
         @Override
         protected @Nullable Object determineCurrentLookupKey() {
-            assertThat(needsRequest)
+            assertThat(needsRequest && !IN_REQUEST.get())
                     .as("the router was asked outside of a request")
                     .isFalse();
             return "only";

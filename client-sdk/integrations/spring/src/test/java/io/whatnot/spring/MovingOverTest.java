@@ -1,5 +1,7 @@
 package io.whatnot.spring;
 
+import io.whatnot.spring.tables.WrappedDataSource;
+import javax.sql.DataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -188,13 +190,25 @@ final class MovingOverTest {
     }
 
     @Test
-    void aSecondLevelCacheThatStaysLocalIsNamed(CapturedOutput log) {
+    void anotherSecondLevelCacheIsRefusedUnlessItIsTrusted() {
         withUnit(enabled, new LocalRegions())
-                .run(context -> assertThat(log).contains("LocalRegions, and can serve entities"));
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("LocalRegions, and can give them entities"));
+        withUnit(enabled.withPropertyValues("whatnot.cache.trust-region-factory=true"), new LocalRegions())
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
-    void soAreTheSettingsOfOtherProviders(CapturedOutput log) {
+    void aRegionFactoryThatOnlyTheCodeNamesNeedsTheWrapper() {
+        ApplicationContextRunner withPool = withUnit(application, "whatnot")
+                .withPropertyValues("whatnot.namespace=shop")
+                .withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:"));
+        withPool.run(context -> assertThat(context).getFailure().hasStackTraceContaining("watch-data-sources=true"));
+        withPool.withPropertyValues("whatnot.cache.watch-data-sources=true")
+                .run(context -> assertThat(context.getBean(DataSource.class)).isInstanceOf(WrappedDataSource.class));
+    }
+
+    @Test
+    void theSettingsOfOtherProvidersAreNamed(CapturedOutput log) {
         enabled.withPropertyValues(
                         "spring.cache.caffeine.spec=expireAfterWrite=1s",
                         "spring.cache.redis.time-to-live=1m",

@@ -7,19 +7,15 @@ import static org.awaitility.Awaitility.await;
 import com.baomidou.dynamic.datasource.tx.ConnectionProxy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.whatnot.spring.tables.WrappedDataSource;
-import jakarta.persistence.Entity;
-import jakarta.persistence.Id;
-import jakarta.persistence.Table;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.h2.jdbc.JdbcConnection;
-import org.hibernate.annotations.Cache;
-import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,9 +36,6 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
-import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
-import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
-import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
 /** How an application with lists of tables starts and stops. */
 final class TablesStartTest extends TableInstances {
@@ -69,11 +62,13 @@ final class TablesStartTest extends TableInstances {
     }
 
     @Test
-    void withoutTheOptionNothingIsWrapped() {
-        application
-                .withPropertyValues("whatnot.cache.caches.tables.maximum-size=1")
-                .run(context ->
-                        assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class));
+    void withoutACacheOrByThePropertyNothingIsWrapped() {
+        for (String property : List.of("whatnot.cache.enabled=false", "whatnot.cache.watch-data-sources=false")) {
+            application
+                    .withPropertyValues("whatnot.cache.caches.tables.maximum-size=1", property)
+                    .run(context ->
+                            assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class));
+        }
     }
 
     @Test
@@ -246,28 +241,6 @@ final class TablesStartTest extends TableInstances {
         application
                 .withPropertyValues("whatnot.cache.defaults.tables=role")
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("its own list"));
-        withTables
-                .withBean(LocalContainerEntityManagerFactoryBean.class, this::unit)
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .hasMessageContainingAll("second-level cache", Role.class.getName()));
-    }
-
-    @Entity
-    @Table(name = "Role")
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
-    static class Role {
-        @Id
-        int id;
-    }
-
-    private LocalContainerEntityManagerFactoryBean unit() {
-        LocalContainerEntityManagerFactoryBean unit = new LocalContainerEntityManagerFactoryBean();
-        unit.setDataSource(new DriverManagerDataSource(url));
-        unit.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-        unit.setManagedTypes(PersistenceManagedTypes.of(Role.class.getName()));
-        unit.setJpaPropertyMap(Map.of("hibernate.cache.region.factory_class", "whatnot"));
-        return unit;
     }
 
     @Test

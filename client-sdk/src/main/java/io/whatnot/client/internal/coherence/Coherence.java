@@ -9,6 +9,7 @@ import io.whatnot.client.internal.coherence.write.Registration;
 import io.whatnot.core.model.CachePaths;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,18 @@ public final class Coherence {
      */
     public static Coherence of(
             Namespace namespace, String path, long entriesMax, Duration readerTimeout, LongSupplier clockNanos) {
+        return at(
+                namespace,
+                path,
+                cache -> new Coherence(cache, cache.reader().open(entriesMax, readerTimeout.toMillis(), clockNanos)));
+    }
+
+    /** The writer of a cache that this process need not read. Use it at once, because the client forgets idle ones. */
+    public static CacheWriter writerOf(Namespace namespace, String path) {
+        return at(namespace, path, CacheClient.Cache::writer);
+    }
+
+    private static <T> T at(Namespace namespace, String path, Function<CacheClient.Cache, T> use) {
         CachePaths paths = CachePaths.of(namespace.name(), path);
         Registration.pathOf(paths, -1); // refuses a path that leaves no room
         // The elements of a proxy or a wrapper name the wrapped namespace.
@@ -52,10 +65,7 @@ public final class Coherence {
                     + namespace.getClass().getName() + "; let its method element call the wrapped namespace");
         }
         CacheClient client = owner.caches();
-        return client.context.lock().get(() -> {
-            CacheClient.Cache cache = client.at(inner, paths);
-            return new Coherence(cache, cache.reader().open(entriesMax, readerTimeout.toMillis(), clockNanos));
-        });
+        return client.context.lock().get(() -> use.apply(client.at(inner, paths)));
     }
 
     /** Subscribes in the background, unless the client has. The future completes when the very first attempt has ended, and never fails. */

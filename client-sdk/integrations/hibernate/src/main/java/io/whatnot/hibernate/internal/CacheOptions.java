@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,8 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class CacheOptions {
     static final String PREFIX = "hibernate.cache.whatnot.";
 
-    /** A {@link Namespace}, or a {@link Supplier} that the first session asks for one. As a {@link BooleanSupplier} too, it can put that off. */
+    /** A {@link Namespace}, or a {@link Supplier} that is asked for one when the {@link Host} has started. */
     public static final String NAMESPACE = PREFIX + "namespace";
+
+    /** A {@link Host}. */
+    public static final String HOST = PREFIX + "host";
 
     private static final Pattern OF_REGION =
             Pattern.compile("(?:regions\\.(.+)\\.)?(maximum[-_]size|expire[-_]after[-_](write|access))");
@@ -36,8 +38,7 @@ public final class CacheOptions {
 
     final Supplier<Namespace> namespace;
 
-    /** Until then, a session asks for it only when it uses the cache. */
-    final BooleanSupplier isNamespaceReady;
+    final Host host;
 
     volatile WaitLimit waitLimit = new WaitLimit(PREFIX + "waiting_max");
     boolean hasOwnWaitLimit;
@@ -50,17 +51,20 @@ public final class CacheOptions {
 
     CacheOptions(Map<String, Object> settings) {
         this.namespace = namespaceOf(settings.get(NAMESPACE));
-        this.isNamespaceReady = settings.get(NAMESPACE) instanceof BooleanSupplier ready ? ready : () -> true;
+        this.host = settings.get(HOST) instanceof Host around ? around : Host.NONE;
         Map<String, String> given = new HashMap<>();
         settings.forEach((written, value) -> {
             String name = clean(written);
+            if (name.equals(NAMESPACE) || value instanceof Host) {
+                return;
+            }
             if (OF_OTHER_PROVIDER.matcher(name).matches()) {
                 CoherentRegionFactory.LOG.warn(
                         "{} has no effect, because the second-level cache is Whatnot's. Move its sizes and expiry times to {}maximum_size and {}expire_after_write, and remove it.",
                         name,
                         PREFIX,
                         PREFIX);
-            } else if (name.startsWith(PREFIX) && !name.equals(NAMESPACE)) {
+            } else if (name.startsWith(PREFIX)) {
                 try {
                     String other = given.putIfAbsent(name.replace('-', '_'), name);
                     if (other != null && !name.contains(".regions.")) {
@@ -70,7 +74,7 @@ public final class CacheOptions {
                 } catch (IllegalArgumentException e) {
                     throw new CacheException(name + " is wrong: " + e.getMessage() + ". Correct it, or leave it out");
                 }
-            } else if (MISSPELLED.matcher(name).matches() && !name.equals(NAMESPACE)) {
+            } else if (MISSPELLED.matcher(name).matches()) {
                 CoherentRegionFactory.LOG.warn(
                         "{} has no effect. The cache's settings begin with exactly {}", name, PREFIX);
             }

@@ -1,20 +1,24 @@
 package io.whatnot.hibernate.internal;
 
+import io.whatnot.cache.internal.Declarations;
 import io.whatnot.cache.internal.WaitLimit;
 import io.whatnot.client.Namespace;
 import io.whatnot.hibernate.internal.admission.Admission;
 import io.whatnot.hibernate.internal.cluster.ClusterLink;
 import io.whatnot.hibernate.internal.invalidation.Dependents;
+import io.whatnot.hibernate.internal.invalidation.Statements;
 import io.whatnot.hibernate.internal.region.DomainRegion;
 import io.whatnot.hibernate.internal.region.LocalRegion;
 import io.whatnot.hibernate.internal.region.QueryRegion;
 import io.whatnot.hibernate.internal.session.CacheServices;
+import io.whatnot.hibernate.internal.session.PlainStatements;
 import io.whatnot.hibernate.internal.session.SessionContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.cache.CacheException;
@@ -45,6 +49,8 @@ public final class CoherentRegionFactory implements RegionFactory {
     private volatile @Nullable CacheServices services;
     private volatile @Nullable ClusterLink cluster;
     private volatile @Nullable SessionFactoryImplementor owner;
+    private final AtomicBoolean hasJoined = new AtomicBoolean();
+    private final List<Runnable> stops = new CopyOnWriteArrayList<>();
     private String prefix = "";
 
     CoherentRegionFactory() {}
@@ -70,10 +76,49 @@ public final class CoherentRegionFactory implements RegionFactory {
         owner = factory;
         Dependents dependents = new Dependents(mapping, factory); // first, because the admission changes the mapping
         Admission admission = new Admission(mapping, factory);
-        services = new CacheServices(admission, dependents, this::cluster, options().replicaLag);
+        Statements statements = new Statements(dependents);
+        Host host = options().host;
+        services = new CacheServices(
+                admission,
+                dependents,
+                statements,
+                new PlainStatements(statements, this::cluster),
+                this::cluster,
+                options().replicaLag,
+                host::hasStarted,
+                host::tenant);
     }
 
-    void warnOfUnknownRegions() {
+    /** The session factory is complete, and has updated the schema if it should. */
+    void created() {
+        warnOfUnknownRegions();
+        stops.add(options().host.showStatementsTo(services().plain()));
+        if (options().host.hasStarted()) {
+            join();
+        }
+    }
+
+    /**
+     * Tells the other instances what this one caches, and empties their caches, because its start or an earlier one that has failed may
+     * have migrated the database. Call it when the host has started; a second call does nothing.
+     */
+    public void join() {
+        if (hasJoined.getAndSet(true)) {
+            return;
+        }
+        ClusterLink link = cluster();
+        Declarations declarations = new Declarations(
+                options().namespace.get(),
+                ClusterLink.PATH,
+                services().dependents().declaration(options().host.application()),
+                (caches, goesOn) -> link.coherence.writer.hideWhile(Dependents.groupsOf(caches), goesOn),
+                LOG);
+        stops.add(declarations::close);
+        link.invalidateAtStart();
+        declarations.await();
+    }
+
+    private void warnOfUnknownRegions() {
         Set<String> unknown = options().regions();
         List<String> known = regions.stream().map(LocalRegion::getName).sorted().toList();
         known.forEach(unknown::remove);
@@ -87,6 +132,9 @@ public final class CoherentRegionFactory implements RegionFactory {
 
     @Override
     public void stop() {
+        stops.forEach(Runnable::run);
+        stops.clear();
+        hasJoined.set(false);
         regions.forEach(LocalRegion::destroy);
         cluster = null;
     }
@@ -132,9 +180,6 @@ public final class CoherentRegionFactory implements RegionFactory {
 
     @Override
     public CacheTransactionSynchronization createTransactionContext(SharedSessionContractImplementor session) {
-        if (cluster == null && options().isNamespaceReady.getAsBoolean()) {
-            cluster(); // before the session begins, so that it can store its loads
-        }
         return new SessionContext(services(), session);
     }
 

@@ -1,5 +1,6 @@
 package io.whatnot.hibernate.internal;
 
+import org.hibernate.engine.config.spi.ConfigurationService;
 import io.whatnot.hibernate.internal.region.NoTimestamps;
 import io.whatnot.hibernate.internal.session.LoadListener;
 import io.whatnot.hibernate.internal.session.QueuedChangesListener;
@@ -14,6 +15,7 @@ import org.hibernate.boot.Metadata;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.spi.BootstrapContext;
 import org.hibernate.cache.CacheException;
+import org.hibernate.cache.internal.NoCachingRegionFactory;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.cache.spi.TimestampsCacheFactory;
 import org.hibernate.cfg.CacheSettings;
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * none of two. So having this module on the class path changes nothing.
  */
 public final class WhatnotBootstrap implements ServiceContributor, Integrator {
+    /** Whether the settings mention this cache, but name no factory. Hibernate writes its own choice there later. */
+    private static final String LACKS_FACTORY = CacheOptions.PREFIX + "lacks_factory";
+
     /** With other forms of entries, a hit can differ from a load. The last would add nothing but a load before each deletion. */
     private static final Map<String, Object> FIXED_SETTINGS = Map.of(
             CacheSettings.QUERY_CACHE_LAYOUT,
@@ -59,6 +64,7 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             CoherentRegionFactory.LOG.warn(
                     "The settings mention Whatnot's second-level cache, but it is not in use. It needs exactly {}=whatnot.",
                     CacheSettings.CACHE_REGION_FACTORY);
+            registry.applySetting(LACKS_FACTORY, registry.getSettings().get(CacheSettings.CACHE_REGION_FACTORY) == null);
         }
     }
 
@@ -96,9 +102,23 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
 
                 @Override
                 public void sessionFactoryCreated(SessionFactory created) {
-                    cache.warnOfUnknownRegions();
+                    cache.created();
                 }
             });
+        } else {
+            refuseOtherCache(factory);
+        }
+    }
+
+    /** Hibernate takes the only other provider on the class path unasked. */
+    private static void refuseOtherCache(SessionFactoryImplementor factory) {
+        RegionFactory other = factory.getServiceRegistry().getService(RegionFactory.class);
+        if (other != null
+                && other.getClass() != NoCachingRegionFactory.class
+                && Boolean.TRUE.equals(factory.getServiceRegistry().requireService(ConfigurationService.class).getSettings().get(LACKS_FACTORY))) {
+            throw new CacheException("The settings mention Whatnot's second-level cache, but Hibernate has chosen "
+                    + other.getClass().getName() + ", which may keep old values. Set exactly "
+                    + CacheSettings.CACHE_REGION_FACTORY + "=whatnot, or name the other one there");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.whatnot.spring.cache;
 
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -9,6 +10,7 @@ import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationSource;
+import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -31,7 +33,12 @@ public record CacheAnnotations(ConfigurableListableBeanFactory beans) {
 
     /** The caches that the methods of beans name, except those of a manager or a resolver of their own. */
     public Set<String> cacheNames() {
-        Set<String> names = new LinkedHashSet<>();
+        return evictedByName().keySet();
+    }
+
+    /** For each of them, whether an annotation evicts from it. */
+    public Map<String, Boolean> evictedByName() {
+        Map<String, Boolean> names = new LinkedHashMap<>();
         for (CacheOperationSource source : beans.getBeanProvider(CacheOperationSource.class, false)) {
             for (String bean : beans.getBeanNamesForType(Object.class, true, false)) {
                 Class<?> type = AutoProxyUtils.determineTargetClass(beans, bean);
@@ -43,13 +50,14 @@ public record CacheAnnotations(ConfigurableListableBeanFactory beans) {
         return names;
     }
 
-    private static void addNames(CacheOperationSource source, Class<?> type, Set<String> names) {
+    private static void addNames(CacheOperationSource source, Class<?> type, Map<String, Boolean> names) {
         ReflectionUtils.doWithMethods(type, method -> {
             Iterable<CacheOperation> operations = source.getCacheOperations(method, type);
             for (CacheOperation operation : operations == null ? Set.<CacheOperation>of() : operations) {
                 if (operation.getCacheManager().isEmpty()
                         && operation.getCacheResolver().isEmpty()) {
-                    names.addAll(operation.getCacheNames());
+                    boolean evicts = !(operation instanceof CacheableOperation);
+                    operation.getCacheNames().forEach(name -> names.merge(name, evicts, Boolean::logicalOr));
                 }
             }
         });

@@ -3,6 +3,7 @@ package io.whatnot.spring.cache;
 import io.whatnot.cache.CoherentCache.Lookup;
 import io.whatnot.cache.internal.CacheScope;
 import io.whatnot.cache.internal.Evictions;
+import io.whatnot.cache.internal.TenantKey;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +53,8 @@ final class CacheHandle implements Cache {
     // ---- reading
 
     @Override
-    public @Nullable ValueWrapper get(Object key) {
+    public @Nullable ValueWrapper get(Object given) {
+        Object key = cache.localKey(given);
         return readForPut(key, cache.entries().lookup(key));
     }
 
@@ -70,7 +72,8 @@ final class CacheHandle implements Cache {
     }
 
     @Override
-    public @Nullable CompletableFuture<?> retrieve(Object key) {
+    public @Nullable CompletableFuture<?> retrieve(Object given) {
+        Object key = cache.localKey(given);
         ValueWrapper hit = readForPut(key, cache.entries().lookupNow(key));
         return hit == null ? null : CompletableFuture.completedFuture(hit);
     }
@@ -127,7 +130,8 @@ final class CacheHandle implements Cache {
 
     @Override
     @SuppressWarnings("unchecked") // Spring's caches have no type of values
-    public <T> @Nullable T get(Object key, Callable<T> loader) {
+    public <T> @Nullable T get(Object given, Callable<T> loader) {
+        Object key = cache.localKey(given);
         CacheScope scope = cache.scope();
         Lookup<ValueWrapper> lookup = cache.entries().lookup(key);
         ValueWrapper hit = read(key, lookup, scope);
@@ -149,8 +153,8 @@ final class CacheHandle implements Cache {
             return hit;
         }
         Miss miss = new Miss(cache, key, lookup, scope);
-        ValueWrapper loaded = new SimpleValueWrapper(load(key, loader));
-        miss.store(() -> cache.wrap(loaded.get()));
+        ValueWrapper loaded = new SimpleValueWrapper(load(TenantKey.plain(key), loader));
+        miss.store(loaded.get());
         return loaded;
     }
 
@@ -167,7 +171,8 @@ final class CacheHandle implements Cache {
 
     @Override
     @SuppressWarnings("unchecked") // Spring's caches have no type of values
-    public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+    public <T> CompletableFuture<T> retrieve(Object given, Supplier<CompletableFuture<T>> loader) {
+        Object key = cache.localKey(given);
         CacheScope scope = cache.scope();
         Lookup<ValueWrapper> lookup = cache.entries().lookupNow(key);
         ValueWrapper hit = read(key, lookup, scope);
@@ -179,7 +184,7 @@ final class CacheHandle implements Cache {
             return (CompletableFuture<T>) cache.loadOnce(miss, loader);
         }
         return loader.get().thenApply(value -> {
-            miss.store(() -> cache.wrap(value));
+            miss.store(value);
             return value;
         });
     }
@@ -205,7 +210,7 @@ final class CacheHandle implements Cache {
         } else if (call != null && call.isInReactiveTransaction()) {
             miss.discard(SpringReason.REACTIVE_TRANSACTION);
         } else {
-            miss.store(() -> cache.wrap(value));
+            miss.store(value);
         }
     }
 
@@ -218,7 +223,8 @@ final class CacheHandle implements Cache {
                             + " that it was first, because a coherent cache shares no values. To fill the cache, use"
                             + " get(key, loader). To find out who is first, put an element of the namespace with ifAbsent()");
         }
-        ValueWrapper present = read(key, cache.entries().lookup(key), cache.scope());
+        Object local = cache.localKey(key);
+        ValueWrapper present = read(local, cache.entries().lookup(local), cache.scope());
         if (present == null) {
             put(key, value);
         } else {
@@ -229,13 +235,13 @@ final class CacheHandle implements Cache {
 
     private @Nullable Miss takeMissByHand(Object key) {
         CacheAside byHand = cache.cacheAside();
-        return byHand == null ? null : byHand.take(key, cache.scope());
+        return byHand == null ? null : byHand.take(cache.localKey(key), cache.scope());
     }
 
     private synchronized @Nullable Miss takeMiss(Object key) {
         Miss miss = awaitingPut;
         awaitingPut = null;
-        return miss != null && miss.key.equals(key) ? miss : null;
+        return miss != null && TenantKey.plain(miss.key).equals(key) ? miss : null;
     }
 
     @Override

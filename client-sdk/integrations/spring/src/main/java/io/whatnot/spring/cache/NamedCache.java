@@ -3,10 +3,12 @@ package io.whatnot.spring.cache;
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.cache.internal.CacheScope;
 import io.whatnot.cache.internal.LoadQueue;
+import io.whatnot.cache.internal.TenantKey;
 import io.whatnot.cache.internal.TransactionalCache;
 import io.whatnot.cache.internal.WaitLimit;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,7 +21,8 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 
 /** What all {@linkplain CacheHandle handles} of one name share. */
 public final class NamedCache {
-    private record Load(Miss miss, CompletableFuture<ValueWrapper> result) {}
+    /** @param result empty if the value can't be shared */
+    private record Load(Miss miss, CompletableFuture<Optional<ValueWrapper>> result) {}
 
     private final TransactionalCache<ValueWrapper> core;
     /** The latest asynchronous load of each key, while it runs. */
@@ -34,18 +37,21 @@ public final class NamedCache {
 
     /** What the caches of a manager share. */
     public record Shared(
-            Supplier<@Nullable CacheScope> scopes, Supplier<CacheErrorHandler> handler, WaitLimit waitLimit) {}
+            Supplier<@Nullable CacheScope> scopes,
+            Supplier<@Nullable Object> tenants,
+            Supplier<CacheErrorHandler> handler,
+            WaitLimit waitLimit) {}
 
     /**
      * What the adapter does differently for one cache.
      *
-     * @param copiesWith the loader of the copies' classes; null to keep the objects themselves
+     * @param copies whether each reader gets a copy of a mutable value
      */
-    public record Options(@Nullable ClassLoader copiesWith, boolean isCacheAside, ReadGuard guard) {}
+    public record Options(boolean copies, boolean isCacheAside, ReadGuard guard) {}
 
     public NamedCache(String name, CoherentCache<Object, ValueWrapper> entries, Options options, Shared shared) {
         this.shared = shared;
-        this.copier = new ValueCopier(name, options.copiesWith);
+        this.copier = new ValueCopier(name, options.copies);
         this.cacheAside = options.isCacheAside ? new CacheAside() : null;
         this.guard = options.guard;
         this.core = new TransactionalCache<>(name, entries, shared.waitLimit);
@@ -86,7 +92,13 @@ public final class NamedCache {
         return shared.handler;
     }
 
+    /** The key under which it keeps the value for the thread's tenant. */
+    Object localKey(Object key) {
+        return TenantKey.of(shared.tenants.get(), Objects.requireNonNull(key, "the key is null"));
+    }
+
     /** See {@link ValueCopier#wrap}. */
+    @Nullable
     ValueWrapper wrap(@Nullable Object value) {
         return copier.wrap(value);
     }
@@ -133,26 +145,33 @@ public final class NamedCache {
         Object key = miss.key;
         Load own = new Load(miss, new CompletableFuture<>());
         Load load = loads.merge(key, own, (running, next) -> running.miss.canStore() ? running : next);
-        if (load.equals(own)) {
-            try {
-                loader.get().thenApply(this::wrap).whenComplete((value, failure) -> end(key, own, value, failure));
-            } catch (RuntimeException | Error e) {
-                end(key, own, null, e);
-                throw e;
-            }
+        if (!load.equals(own)) {
+            return load.result.thenCompose(value -> value.isPresent()
+                    ? CompletableFuture.<@Nullable Object>completedFuture(
+                            value.get().get())
+                    : loader.get().<@Nullable Object>thenApply(loaded -> loaded));
         }
-        return load.result.<@Nullable Object>thenApply(
-                ValueWrapper::get); // a caller that cancels must not fail the others
+        try {
+            // The last step is the caller's own, because one that cancels must not fail the others.
+            return loader.get()
+                    .whenComplete((value, failure) -> end(key, own, value, failure))
+                    .copy();
+        } catch (RuntimeException | Error e) {
+            end(key, own, null, e);
+            throw e;
+        }
     }
 
-    private void end(Object key, Load load, @Nullable ValueWrapper value, @Nullable Throwable failure) {
-        if (value != null) {
-            load.miss.store(() -> value);
-            loads.remove(key, load);
-            load.result.complete(value);
+    private void end(Object key, Load load, @Nullable Object value, @Nullable Throwable failure) {
+        ValueWrapper kept = failure == null ? wrap(value) : null;
+        if (failure == null) {
+            load.miss.storeWrapped(kept);
+        }
+        loads.remove(key, load);
+        if (failure == null) {
+            load.result.complete(Optional.ofNullable(kept));
         } else {
-            loads.remove(key, load);
-            load.result.completeExceptionally(Objects.requireNonNull(failure));
+            load.result.completeExceptionally(failure);
         }
     }
 }

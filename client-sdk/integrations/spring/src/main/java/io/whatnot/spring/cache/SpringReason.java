@@ -29,6 +29,7 @@ public enum SpringReason implements Reason {
             "no database that this instance has reached so far has all of its tables. If that lasts, correct the names in its list"),
 
     // The log has the first case of these.
+    NOT_COPIED(false, "its value can be changed, but not copied"),
     PUT_BY_HAND(false, "put only evicts, unless the cache has the option cache-aside"),
     UNLISTED_TABLE(false, "its loader has read a table that the cache does not list"),
     UNLISTED_CACHE(false, "its loader has read another cache, whose tables this one does not list");

@@ -1,95 +1,94 @@
 package io.whatnot.spring.cache;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.util.Arrays;
+import io.whatnot.cache.internal.copy.Copier;
+import io.whatnot.cache.internal.copy.Immutables;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.hibernate.Hibernate;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.proxy.HibernateProxy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
-import org.springframework.core.serializer.support.SerializationDelegate;
+import org.springframework.util.ClassUtils;
 
-/** How a cache keeps a value: the object itself, or its serialized form, of which each reader gets a copy. */
+/** How a cache keeps a value, so that no caller can change what others get: an immutable one itself, and of any other a copy. */
 final class ValueCopier {
-    private static final ClassValue<Boolean> IS_ENTITY = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            Class<?> parent = type.getSuperclass(); // Hibernate's proxies are subclasses
-            return Arrays.stream(type.getAnnotations())
-                            .anyMatch(it -> it.annotationType().getName().equals("jakarta.persistence.Entity"))
-                    || (parent != null && get(parent));
-        }
-    };
+    private static final int CLASSES_NAMED_MAX = 100;
+
+    private static final boolean HAS_HIBERNATE =
+            ClassUtils.isPresent("org.hibernate.Hibernate", ValueCopier.class.getClassLoader());
 
     private final String cache;
+    private final boolean copies;
+    private final Copier copier = new Copier(part -> HAS_HIBERNATE ? LazyParts.plain(part) : part);
 
-    /** Null unless it keeps copies. */
-    private final @Nullable SerializationDelegate serialization;
+    /** The reasons that the log has. */
+    private final Set<String> named = ConcurrentHashMap.newKeySet();
 
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
-
-    /** @param classes the application's loader, or null to keep the objects themselves */
-    ValueCopier(String cache, @Nullable ClassLoader classes) {
+    /** @param copies false to keep all objects themselves */
+    ValueCopier(String cache, boolean copies) {
         this.cache = cache;
-        this.serialization = classes == null ? null : new SerializationDelegate(classes);
+        this.copies = copies;
     }
 
-    /** @throws IllegalArgumentException if it keeps copies, and the value can't be serialized */
+    /** Returns null if the value is mutable, and can't be copied. */
+    @Nullable
     ValueWrapper wrap(@Nullable Object value) {
-        if (value == null) {
-            return new SimpleValueWrapper(null);
+        if (value == null || !copies || Immutables.isDeeplyImmutable(value)) {
+            return new SimpleValueWrapper(value);
         }
-        if (serialization != null) {
-            return copying(value, serialization);
-        }
-        Object first = firstIn(value);
-        if (first != null && IS_ENTITY.get(first.getClass()) && !hasWarned.getAndSet(true)) {
-            Adapter.LOG.warn(
-                    "the cache \"{}\" hands out the entity {} itself, so a caller that changes it changes what all"
-                            + " others read, even if that is never saved. Cache immutable values, or set"
-                            + " whatnot.cache.defaults.store-by-copy=true",
-                    cache,
-                    first.getClass().getName());
-        }
-        return new SimpleValueWrapper(value);
-    }
-
-    /** Looks only into the JDK's containers, because another one might load its elements. */
-    private static @Nullable Object firstIn(Object value) {
-        if (!value.getClass().getName().startsWith("java.util.")) {
-            return value;
-        }
-        if (value instanceof Optional<?> optional) {
-            return optional.orElse(null);
-        }
-        Object elements = value instanceof Map<?, ?> map ? map.values() : value;
-        if (elements instanceof Iterable<?> iterable) {
-            var iterator = iterable.iterator();
-            return iterator.hasNext() ? iterator.next() : null;
-        }
-        return value;
-    }
-
-    private ValueWrapper copying(Object value, SerializationDelegate by) {
-        byte[] bytes;
         try {
-            bytes = by.serializeToByteArray(value);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "the cache \"" + cache + "\" stores by copy, but a "
-                            + value.getClass().getName()
-                            + " can't be serialized (" + e.getMessage() + "). Make it and its fields Serializable, or"
-                            + " turn store-by-copy off for this cache",
-                    e);
-        }
-        return () -> {
-            try {
-                return by.deserialize(new ByteArrayInputStream(bytes));
-            } catch (IOException e) {
-                throw new IllegalStateException("a copy in the cache \"" + cache + "\" can't be read", e);
+            Object original = copier.copy(value);
+            return () -> copier.copy(original);
+        } catch (Copier.Refusal refusal) {
+            if (named.size() < CLASSES_NAMED_MAX && named.add(value.getClass().getName())) {
+                Adapter.LOG.warn(
+                        "The cache \"{}\" does not store a {}, because a caller could change it for all others, and it can't be copied: {}. Cache a record or another simple value instead. If nobody changes it, set whatnot.cache.caches[{}].store-by-copy=false.",
+                        cache,
+                        value.getClass().getName(),
+                        refusal.getMessage(),
+                        cache);
             }
-        };
+            return null;
+        }
+    }
+
+    /** A class of its own, because Hibernate may be absent. */
+    private static final class LazyParts {
+        /** What a proxy or a collection of a session stands for. A copy has no session, so it could not load the rest. */
+        static Object plain(Object part) {
+            if (!(part instanceof HibernateProxy || part instanceof PersistentCollection)) {
+                return part;
+            } else if (!Hibernate.isInitialized(part)) {
+                throw new Copier.Refusal("Hibernate has not loaded its lazy "
+                        + (part instanceof PersistentCollection<?> collection
+                                ? "collection " + collection.getRole()
+                                : "reference to "
+                                        + ((HibernateProxy) part)
+                                                .getHibernateLazyInitializer()
+                                                .getEntityName()));
+            } else if (part instanceof SortedSet<?> set) {
+                return new TreeSet<>(set);
+            } else if (part instanceof SortedMap<?, ?> map) {
+                return new TreeMap<>(map);
+            } else if (part instanceof Set<?> set && part instanceof PersistentCollection) {
+                return new LinkedHashSet<>(set);
+            } else if (part instanceof Map<?, ?> map && part instanceof PersistentCollection) {
+                return new LinkedHashMap<>(map);
+            }
+            return part instanceof Collection<?> list && part instanceof PersistentCollection
+                    ? new ArrayList<>(list)
+                    : Hibernate.unproxy(part);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.whatnot.spring.tables;
 
+import io.whatnot.cache.internal.SecondLevelCache;
 import io.whatnot.cache.internal.UnknownOutcome;
 import io.whatnot.spring.cache.Adapter;
 import java.sql.Connection;
@@ -20,6 +21,8 @@ final class ConnectionListener {
     private final TableCaches all;
     private final Connection connection;
     private final PendingWrites writes = new PendingWrites();
+    private final PendingGroups groups = new PendingGroups();
+    private final Runnable endOfUse;
 
     /** When the first statement of its transaction began; null outside of transactions. */
     private volatile @Nullable Long beganNanos;
@@ -38,6 +41,7 @@ final class ConnectionListener {
     ConnectionListener(TableCaches all, Connection connection) {
         this.all = all;
         this.connection = connection;
+        this.endOfUse = all.tenants.connectionOpened();
     }
 
     @Nullable
@@ -52,8 +56,14 @@ final class ConnectionListener {
 
     // ---- statements
 
-    Effect effectOf(String sql) {
-        return all.effectOf(sql);
+    /** The second-level cache that knows of the statement which this thread is preparing. */
+    @Nullable
+    SecondLevelCache sender() {
+        return all.sender();
+    }
+
+    Effect effectOf(String sql, @Nullable SecondLevelCache sender) {
+        return all.effectOf(sql, sender, connection);
     }
 
     /**
@@ -61,10 +71,13 @@ final class ConnectionListener {
      *
      * @throws SQLException if it is refused
      */
-    boolean beforeStatement(Effect effect, Statement statement) throws SQLException {
+    boolean beforeStatement(Effect effect, @Nullable Statement statement) throws SQLException {
         hasEarlyWrites |= effect.isEarlyWrite();
         mayIgnoreAutoCommit |= effect.mayBegin();
         noteReads(effect, statement);
+        if (effect.switchesContext()) {
+            all.tenants.suspect("a statement has changed the schema, the role or a setting of its connection");
+        }
         boolean isAutoCommit = connection.getAutoCommit();
         if (!isAutoCommit || mayIgnoreAutoCommit) {
             if (beganNanos == null) {
@@ -72,19 +85,27 @@ final class ConnectionListener {
             }
             all.activity().joins(this);
         }
-        hasWrittenInTransaction |= !isAutoCommit && !effect.written().isEmpty();
+        hasWrittenInTransaction |= !isAutoCommit && effect.isWrite() && !effect.isEarlyWrite();
         boolean mayCommit = effect.mayCommit() || (isAutoCommit && effect.isWrite());
         try {
             writes.addChecked(effect.written(), mayCommit);
+            groups.add(effect.groups());
+            if (mayCommit) {
+                groups.beforeCommit();
+            }
         } catch (RuntimeException refusal) {
+            if (beganNanos == null && !hasUnfinishedWrite) { // it was the only change
+                writes.forget();
+                groups.end();
+            }
             throw failure(refusal, REFUSED);
         }
         return mayCommit;
     }
 
-    private void noteReads(Effect effect, Statement statement) throws SQLException {
+    private void noteReads(Effect effect, @Nullable Statement statement) throws SQLException {
         Dependencies dependencies = all.dependencies();
-        if (effect.read().isEmpty() || dependencies == null) {
+        if (effect.read().isEmpty() || dependencies == null || statement == null) {
             return;
         }
         ThreadActivity thread = all.activityIfAny();
@@ -107,6 +128,11 @@ final class ConnectionListener {
         send("the statement has run", isUnfinished || beganNanos != null, failure == null);
     }
 
+    /** A write has begun that can't commit before {@link #afterWrite}. */
+    void isUnfinished() {
+        hasUnfinishedWrite = true;
+    }
+
     // ---- the ends of transactions
 
     /** Before a method of the connection. */
@@ -114,8 +140,17 @@ final class ConnectionListener {
         if (method.equals("commit")) {
             beforeCommit();
         } else if (method.equals("setAutoCommit")) {
-            // Spring ignores a failure of this call, so a refusal would lose the change silently.
             commitsBySwitch = Boolean.TRUE.equals(argument) && beganNanos != null;
+            try {
+                if (commitsBySwitch) {
+                    groups.beforeCommit();
+                }
+            } catch (RuntimeException refusal) {
+                // Spring ignores a failure of this call, so a refusal would lose the change silently.
+                Adapter.LOG.debug("a change is committed before its eviction", refusal);
+            }
+        } else if (method.equals("setSchema") || method.equals("setCatalog")) {
+            all.tenants.suspect("the application has called " + method + " on a connection");
         }
     }
 
@@ -124,6 +159,7 @@ final class ConnectionListener {
         isHandedOver = false;
         addEarlyWrites();
         try {
+            groups.beforeCommit();
             isHandedOver = !writes.isEmpty() && writes.checkOrHandOver();
         } catch (RuntimeException refusal) {
             SQLException refused = failure(refusal, REFUSED);
@@ -158,11 +194,13 @@ final class ConnectionListener {
                 }
             }
             case "close" -> {
+                endOfUse.run();
                 hideIf(hasUnfinishedWrite); // nobody has closed its statement
                 send("the connection is closed", false, false);
                 checkClosed();
             }
             case "abort" -> {
+                endOfUse.run();
                 hideIf(true); // another thread may be waiting for its commit
                 send("the connection is closed", false, false);
             }
@@ -174,6 +212,7 @@ final class ConnectionListener {
         if (mayCommitLater) {
             addEarlyWrites();
             writes.hide();
+            groups.mayCommitLater();
         }
     }
 
@@ -192,7 +231,13 @@ final class ConnectionListener {
             }
         }
         try {
-            writes.send(after, mayGoOn);
+            try {
+                if (!(hasUnfinishedWrite && mayGoOn)) { // its mark must last until the commit
+                    groups.afterCommit(throwsFailure, mayGoOn);
+                }
+            } finally {
+                writes.send(after, mayGoOn);
+            }
         } catch (RuntimeException e) {
             if (throwsFailure) {
                 throw failure(e, null);
@@ -219,6 +264,7 @@ final class ConnectionListener {
         if (hasEarlyWrites && dependencies != null) {
             hasEarlyWrites = false;
             writes.add(dependencies.caches());
+            groups.add(all.allGroups());
         }
     }
 

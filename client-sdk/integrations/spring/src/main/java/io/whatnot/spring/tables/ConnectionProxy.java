@@ -44,7 +44,7 @@ final class ConnectionProxy implements InvocationHandler {
                 String sql = first instanceof String text ? text : null;
                 yield proxyOf(method.getReturnType(), new StatementProxy(statement, sql, (Connection) proxy, listener));
             }
-            case "commit", "setAutoCommit", "rollback", "close", "abort" -> {
+            case "commit", "setAutoCommit", "rollback", "close", "abort", "setSchema", "setCatalog" -> {
                 listener.before(method.getName(), first);
                 try {
                     pass(proxy, target, method, arguments);
@@ -55,6 +55,7 @@ final class ConnectionProxy implements InvocationHandler {
                 listener.after(method.getName(), first, null);
                 yield null;
             }
+            case "unwrap" -> CopyProxy.ifOfPostgres(first, pass(proxy, target, method, arguments), listener);
             default -> pass(proxy, target, method, arguments);
         };
     }

@@ -32,7 +32,11 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
     private final TableCaches all;
     private final @Nullable ClassLoader classes;
 
-    public DataSourceWrapper(TableCaches all, @Nullable ClassLoader classes) {
+    private final boolean needsWrites;
+
+    /** @param needsWrites false if it only looks for signs of tenants, which is not worth the loss of a bean's type */
+    public DataSourceWrapper(TableCaches all, @Nullable ClassLoader classes, boolean needsWrites) {
+        this.needsWrites = needsWrites;
         this.all = all;
         this.classes = classes;
     }
@@ -54,6 +58,9 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
         // Transaction managers look behind some of these, and a lazy one must not be asked for its auto-commit.
         if (HAS_SPRING_JDBC && source instanceof DelegatingDataSource outer && outer.getTargetDataSource() != null) {
             outer.setTargetDataSource(wrap(outer.getTargetDataSource()));
+            return source;
+        }
+        if (!needsWrites && !canExtend(source.getClass())) {
             return source;
         }
         ProxyFactory proxy = new ProxyFactory(source);

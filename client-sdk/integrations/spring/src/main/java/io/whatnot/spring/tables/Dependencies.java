@@ -2,11 +2,16 @@ package io.whatnot.spring.tables;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.whatnot.cache.internal.SqlTokens;
+import io.whatnot.cache.internal.sql.Change;
+import io.whatnot.cache.internal.sql.Schema;
+import io.whatnot.cache.internal.sql.SqlScan;
+import io.whatnot.cache.internal.sql.SqlTokens;
+import io.whatnot.cache.internal.sql.TableName;
 import io.whatnot.spring.cache.NamedCache;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,7 +64,7 @@ final class Dependencies {
     }
 
     /** A copy that also knows what this schema has of the missing tables. */
-    Dependencies with(Schema schema) throws SQLException {
+    Dependencies with(Schema schema, boolean isDialectTested) throws SQLException {
         Dependencies more = new Dependencies(lists);
         more.missing.clear();
         dependents.forEach((table, ofTable) -> ofTable.forEach(dependent -> more.add(table, dependent)));
@@ -75,7 +80,7 @@ final class Dependencies {
         }
         more.allTables.addAll(allTables);
         more.allTables.addAll(schema.names());
-        more.areDialectsTested = schema.isDialectTested() && !Boolean.FALSE.equals(areDialectsTested);
+        more.areDialectsTested = isDialectTested && !Boolean.FALSE.equals(areDialectsTested);
         return more;
     }
 
@@ -96,7 +101,23 @@ final class Dependencies {
     /** Explains the first missing table. */
     WrongTableException refusalBy(Schema schema) {
         Listed listed = missing.get(0);
-        return schema.refusalOf(listed.name, "whatnot.cache.caches." + listed.cache.name() + ".tables");
+        TableName name = TableName.parse(listed.name);
+        String given = "whatnot.cache.caches." + listed.cache.name() + ".tables has \"" + listed.name + "\"";
+        return schema.views().stream().anyMatch(name::means)
+                ? new WrongTableException(
+                        given + ", which is a view, so no statement changes it", "List the tables that it reads.")
+                : new WrongTableException(given + ", but the database has no such table", adviceFor(name, schema));
+    }
+
+    private static String adviceFor(TableName name, Schema schema) {
+        return schema.tables().stream()
+                .min(Comparator.comparingInt((Schema.Table table) -> Spelling.distance(name.table(), table.key()))
+                        .thenComparing(table -> !schema.isAtHome(table))
+                        .thenComparing(Schema.Table::toString))
+                .map(table -> "Did you mean \"" + (schema.isAtHome(table) ? table.name() : table)
+                        + "\"? List the names of tables, with commas between them.")
+                .orElse(
+                        "The database has no tables at all. Create them while Spring creates the beans, as Flyway and Liquibase do.");
     }
 
     Set<NamedCache> caches() {

@@ -1,5 +1,6 @@
 package io.whatnot.spring.tables;
 
+import io.whatnot.cache.internal.SecondLevelCache;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -14,6 +15,7 @@ final class StatementProxy implements InvocationHandler {
     private final @Nullable String prepared;
     private final Connection connection;
     private final ConnectionListener listener;
+    private final @Nullable SecondLevelCache sender;
 
     /** That of the texts in its batch. MySQL's prepared statements also take texts. */
     private Effect batched = Effect.NONE;
@@ -27,6 +29,7 @@ final class StatementProxy implements InvocationHandler {
         this.prepared = prepared;
         this.connection = connection;
         this.listener = listener;
+        this.sender = listener.sender();
     }
 
     @Override
@@ -42,7 +45,7 @@ final class StatementProxy implements InvocationHandler {
         }
         Object result = ConnectionProxy.pass(proxy, target, method, arguments);
         if (name.equals("addBatch") && arguments != null && arguments[0] instanceof String sql) {
-            batched = batched.and(listener.effectOf(sql));
+            batched = batched.and(listener.effectOf(sql, sender));
         } else if (name.equals("clearBatch")) {
             batched = Effect.NONE;
         }
@@ -68,7 +71,7 @@ final class StatementProxy implements InvocationHandler {
             throws Throwable {
         String sql = arguments != null && arguments[0] instanceof String given ? given : prepared;
         boolean isBatch = method.getName().endsWith("Batch");
-        Effect own = sql == null ? Effect.NONE : listener.effectOf(sql);
+        Effect own = sql == null ? Effect.NONE : listener.effectOf(sql, sender);
         Effect effect = isBatch ? own.and(batched) : own;
         boolean mayCommitWrite = listener.beforeStatement(effect, target) || unfinishedWrite != null;
         Object result;

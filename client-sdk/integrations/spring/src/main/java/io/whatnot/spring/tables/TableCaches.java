@@ -1,23 +1,31 @@
 package io.whatnot.spring.tables;
 
 import io.whatnot.cache.internal.Evictions;
+import io.whatnot.cache.internal.SecondLevelCache;
+import io.whatnot.cache.internal.sql.SqlScan;
+import io.whatnot.cache.internal.sql.TableName;
 import io.whatnot.spring.cache.Adapter;
 import io.whatnot.spring.cache.NamedCache;
 import io.whatnot.spring.cache.ReadGuard;
+import io.whatnot.spring.cache.Tenants;
 import java.sql.Connection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the wrapped data sources and the caches of one application share. Migrations run before the caches and their cluster exist. So
- * until {@link #start}, it only collects what is written, and caches with tables store nothing.
+ * until {@link #start}, it only collects what is written, and caches with tables store nothing. Nor do second-level caches.
  */
 public final class TableCaches {
     @SuppressWarnings("ThreadLocalUsage") // the caches of two applications may have the same names
@@ -25,10 +33,32 @@ public final class TableCaches {
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
+    private final List<SecondLevelCache> secondLevel = new CopyOnWriteArrayList<>();
+
+    /** Its writes are the cluster's own, so they can't wait for it. */
+    private final String tableOfPeers;
+
     final TableLookUp lookUp = new TableLookUp();
+    final Tenants tenants;
 
     /** Null if no statement has run before the start. Guarded by this. */
     private @Nullable SqlScan earlyWrites;
+
+    public TableCaches(Tenants tenants, String tableOfPeers) {
+        this.tenants = tenants;
+        this.tableOfPeers = TableName.parse(tableOfPeers).table();
+    }
+
+    /** Shows it the statements that it has not sent itself. Returns what ends that. */
+    public Runnable showStatementsTo(SecondLevelCache cache) {
+        secondLevel.add(cache);
+        return () -> secondLevel.remove(cache);
+    }
+
+    /** Whether any statement may have written before the start. */
+    public synchronized boolean hasEarlyWrites() {
+        return earlyWrites != null && earlyWrites.writes();
+    }
 
     public ReadGuard guardOf(String cache, boolean hasTables) {
         return new TableGuard(this, cache, hasTables);
@@ -53,8 +83,7 @@ public final class TableCaches {
             }
             written = found.writtenBy(earlyWrites);
         }
-        // A tool that has run may have used COPY, or migrated in an earlier start that has failed. Only a known write
-        // is awaited.
+        // A tool that has run may have migrated in an earlier start that has failed. Only a known write is awaited.
         Evictions evictions = new Evictions();
         for (NamedCache cache : found.caches()) {
             evictions.add(cache.core(), null, failure -> Adapter.LOG.warn("{}", failure.getMessage()));
@@ -80,10 +109,43 @@ public final class TableCaches {
         return lookUp.dependencies();
     }
 
-    Effect effectOf(String sql) {
+    /** See {@link ConnectionListener#sender}. */
+    @Nullable
+    SecondLevelCache sender() {
+        for (SecondLevelCache cache : secondLevel) {
+            if (cache.isPreparingOwnStatement()) {
+                return cache;
+            }
+        }
+        return null;
+    }
+
+    Set<Effect.Group> allGroups() {
+        return secondLevel.stream()
+                .map(cache -> new Effect.Group(cache, cache.everything()))
+                .collect(Collectors.toSet());
+    }
+
+    private Set<Effect.Group> groupsOf(String sql, @Nullable SecondLevelCache sender, Connection connection) {
+        Set<Effect.Group> groups = new HashSet<>();
+        for (SecondLevelCache cache : secondLevel) {
+            if (!cache.equals(sender)) {
+                cache.groupsOf(sql, connection).forEach(group -> groups.add(new Effect.Group(cache, group)));
+            }
+        }
+        boolean isOfPeers = !groups.isEmpty()
+                && sql.toLowerCase(Locale.ROOT).contains(tableOfPeers)
+                && !SqlScan.of(sql, word -> true, true).changesOf(tableOfPeers).isEmpty();
+        return isOfPeers ? Set.of() : groups;
+    }
+
+    Effect effectOf(String sql, @Nullable SecondLevelCache sender, Connection connection) {
         Dependencies known = dependencies();
         if (known != null) {
-            return known.effectOf(sql);
+            Effect effect = known.effectOf(sql);
+            return effect.mayWrite() && !secondLevel.isEmpty()
+                    ? effect.with(groupsOf(sql, sender, connection))
+                    : effect;
         }
         SqlScan scan = SqlScan.of(sql, word -> true, false);
         synchronized (this) {

@@ -1,5 +1,6 @@
 package io.whatnot.spring.tables;
 
+import io.whatnot.cache.internal.sql.Schema;
 import io.whatnot.spring.cache.Adapter;
 import io.whatnot.spring.cache.NamedCache;
 import java.sql.Connection;
@@ -40,6 +41,9 @@ final class TableLookUp {
     /** See {@link TableCaches#start}. */
     boolean start(Map<NamedCache, List<String>> lists, List<Supplier<DataSource>> databases) {
         dependencies = new Dependencies(lists);
+        if (lists.isEmpty()) {
+            return true;
+        }
         for (Supplier<DataSource> database : databases) {
             try (Connection connection = database.get().getConnection()) {
                 connection.getMetaData(); // a lazy one connects only now
@@ -67,7 +71,7 @@ final class TableLookUp {
         try {
             if (isWanted(source)) {
                 Schema schema = new Schema(connection);
-                Dependencies more = Objects.requireNonNull(dependencies).with(schema);
+                Dependencies more = Objects.requireNonNull(dependencies).with(schema, isDialectTested(connection));
                 if (!connection.getAutoCommit()) {
                     connection.rollback();
                 }
@@ -80,6 +84,16 @@ final class TableLookUp {
         } finally {
             lock.unlock();
         }
+    }
+
+    private static boolean isDialectTested(Connection connection) throws SQLException {
+        boolean isTested = Schema.isDialectTested(connection);
+        if (!isTested) {
+            Adapter.LOG.info(
+                    "Caches that follow their tables are not tested with {}. So any statement but a plain query, INSERT, UPDATE or DELETE counts as a write of each table that it mentions.",
+                    connection.getMetaData().getDatabaseProductName());
+        }
+        return isTested;
     }
 
     private boolean isWanted(DataSource source) {

@@ -2,6 +2,8 @@ package io.whatnot.spring.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.cache.internal.sql.SqlScan;
+import io.whatnot.cache.internal.sql.TableName;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

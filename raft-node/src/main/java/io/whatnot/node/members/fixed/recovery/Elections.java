@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * voter of the configuration has granted its vote in the same term. Then no voter can have voted for a better
  * candidate. A leader elected in this way begins a new epoch, because committed entries may be lost.
  *
- * <p>The model described in docs/contributors/amnesia.md checks these rules exhaustively.
+ * <p>The model described in rules.md checks these rules exhaustively.
  *
  * <p>A conditional vote has an extra field in JRaft's response, with the voter's configuration ({@code
  * RaftProcessors.Votes}).

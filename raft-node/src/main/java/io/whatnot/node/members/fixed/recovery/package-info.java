@@ -1,6 +1,6 @@
 /**
  * Establishes a leader when nodes have no state: bootstrap, elections among voters that lost their log, their return to
- * full membership, and unsafe recovery. docs/contributors/amnesia.md has the rules.
+ * full membership, and unsafe recovery. rules.md has the rules.
  *
  * <p>Ordinary membership changes belong in {@code changes}.
  *

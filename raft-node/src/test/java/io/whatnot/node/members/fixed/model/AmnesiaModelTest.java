@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * What a node that lost its memory may do: every state within bounds, and what goes wrong where a rule is left out. Further with
  * {@code -Damnesia.terms=4 -Damnesia.entries=3 -Damnesia.crashes=3} (and {@code -Damnesia.states=}, where memory ends), and at
- * random with {@code -Damnesia.walks=} and {@code -Dseed=}. docs/contributors/amnesia.md has the rules.
+ * random with {@code -Damnesia.walks=} and {@code -Dseed=}. recovery/rules.md has the rules.
  *
  * <p>The larger explorations need {@code -Dtests.excluded=none}. A state takes 20 bytes; {@code -Dtest.jvm.args=} sets the heap.
  *

@@ -1,5 +1,7 @@
 package io.whatnot.hibernate.internal.admission;
 
+import io.whatnot.cache.internal.sql.SqlScan;
+import io.whatnot.cache.internal.sql.TableName;
 import java.io.Serializable;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -29,6 +31,7 @@ import org.hibernate.mapping.OneToOne;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.Table;
 import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 import org.hibernate.type.CustomType;
@@ -275,10 +278,12 @@ final class MappingRules {
                 .flatMap(property -> ofValue(property.getValue(), owner + "." + property.getName(), followsTargets));
     }
 
-    /** @param followsTargets whether a write that hides a referenced entity drops the entry */
+    /** @param followsTargets whether a write of the tables of a referenced entity, or of a subquery, drops the entry */
     private Stream<Finding> ofValue(Value value, String place, boolean followsTargets) {
         if (value instanceof BasicValue basic) {
-            return Stream.concat(ofBasic(basic, place), ofColumns(value, place));
+            return Stream.concat(
+                    ofBasic(basic, place),
+                    followsTargets && isFollowedFormula(basic) ? Stream.empty() : ofColumns(value, place));
         } else if (value instanceof Component embedded) {
             if (embedded.getType() instanceof UserComponentType<?> custom
                     && !Serializable.class.isAssignableFrom(custom.getReturnedClass())) {
@@ -344,6 +349,22 @@ final class MappingRules {
                 .filter(method -> method.getName().equals("disassemble"))
                 .map(Method::getDeclaringClass)
                 .anyMatch(owner -> owner != usual && !owner.getPackageName().equals(UserType.class.getPackageName()));
+    }
+
+    /** A name in a subquery that is neither mapped nor in {@code @Synchronize} may be a view, or a table of another program. */
+    private boolean isFollowedFormula(BasicValue value) {
+        if (!(value.getColumn() instanceof Formula formula)
+                || !SqlText.of(formula.getFormula()).readsOnlyTables()) {
+            return false;
+        }
+        Set<String> read = SqlScan.of("select " + formula.getFormula(), word -> true, false)
+                .read();
+        return Stream.concat(
+                        mapping.collectTableMappings().stream().map(Table::getName),
+                        mapping.getEntityBindings().stream().flatMap(entity -> entity.getSynchronizedTables().stream()))
+                .map(name -> TableName.parse(name).table())
+                .collect(Collectors.toSet())
+                .containsAll(read);
     }
 
     private static Stream<Finding> ofColumns(Value value, String place) {

@@ -11,7 +11,7 @@ public enum Refusal implements Reason {
     SHARED_VALUE("Hibernate does not copy this mutable value, so all sessions would share one object"),
     ARRAY("Hibernate can lose the elements of an array if it or its owner is cached. Map it as a List"),
     OWN_SQL(
-            "its SQL may read more than the row: it has a subquery, the time, or a function that the cache does not know. A generated column can take its place"),
+            "its SQL asks for the time, calls a function that the cache does not know, or has a subquery. Only a @Formula may have one, whose tables are mapped or named in @Synchronize"),
     UNIQUE_KEY("it refers to a column other than the id"),
     BATCHED_REFERENCE(
             "Hibernate would put a proxy into an eager reference whose target is loaded in batches, and may be missing or of a subclass"),

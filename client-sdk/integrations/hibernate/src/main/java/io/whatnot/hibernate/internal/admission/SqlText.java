@@ -2,7 +2,7 @@ package io.whatnot.hibernate.internal.admission;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.whatnot.cache.internal.SqlTokens;
+import io.whatnot.cache.internal.sql.SqlTokens;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
  *
  * @param names all its words and quoted names in lower case, among which are its tables
  * @param isChanging whether its result can change without a write
- * @param readsOnlyItsRow whether a fragment is a function of its row's columns
+ * @param readsOnlyTables whether a fragment is a function of its row's columns and of the tables in its subqueries
  */
-public record SqlText(Set<String> names, boolean writes, boolean locks, boolean isChanging, boolean readsOnlyItsRow) {
+public record SqlText(Set<String> names, boolean writes, boolean locks, boolean isChanging, boolean readsOnlyTables) {
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$]++");
     private static final Pattern CALL = ofWords("(?<![\\w$])([\\w$]++)\"?\\s*+\\(");
     private static final Pattern LOCK =
@@ -72,6 +72,24 @@ public record SqlText(Set<String> names, boolean writes, boolean locks, boolean 
             "mod",
             "extract");
 
+    /** Aggregates, and the words that stand before a parenthesis in a subquery. */
+    private static final Set<String> IN_SUBQUERY = Set.of(
+            "select",
+            "exists",
+            "from",
+            "join",
+            "on",
+            "where",
+            "having",
+            "any",
+            "all",
+            "distinct",
+            "count",
+            "sum",
+            "min",
+            "max",
+            "avg");
+
     /** Weighed by characters, because an application can make statements of any length. */
     private static final Cache<String, SqlText> KNOWN = Caffeine.newBuilder()
             .maximumWeight(1_000_000)
@@ -81,6 +99,11 @@ public record SqlText(Set<String> names, boolean writes, boolean locks, boolean 
 
     public static SqlText of(String sql) {
         return KNOWN.get(sql, SqlText::scan);
+    }
+
+    /** Whether a fragment is a function of its row's columns. */
+    public boolean readsOnlyItsRow() {
+        return readsOnlyTables && !names.contains("select");
     }
 
     private static Pattern ofWords(String regex) {
@@ -103,9 +126,11 @@ public record SqlText(Set<String> names, boolean writes, boolean locks, boolean 
                 has.test(LOCK),
                 isChanging,
                 !isChanging
-                        && !names.contains("select")
                         && !code.contains("@")
-                        && CALL.matcher(code).results().allMatch(call -> PURE.contains(call.group(1))));
+                        && CALL.matcher(code)
+                                .results()
+                                .allMatch(call -> PURE.contains(call.group(1))
+                                        || (names.contains("select") && IN_SUBQUERY.contains(call.group(1)))));
     }
 
     /** The text without literals and comments. It adds the quoted names to the others, and leaves each as one word. */

@@ -73,7 +73,7 @@ public final class Changes {
     }
 
     /** The groups that cover all of them. */
-    List<Long> wholeGroups() {
+    public List<Long> wholeGroups() {
         return Stream.concat(groups.stream(), keys.values().stream()).distinct().toList();
     }
 }

@@ -20,7 +20,7 @@ import org.hibernate.cache.CacheException;
 
 /** The part of one session factory in the coherent cache at {@code /hibernate}. For any thread; its writes block, and keep an interrupt. */
 public final class ClusterLink implements WaitLimit.Subject {
-    private static final String PATH = "/hibernate";
+    public static final String PATH = "/hibernate";
     private static final Duration START_WAIT = Duration.ofSeconds(1);
 
     private static final String REFUSED =
@@ -92,6 +92,20 @@ public final class ClusterLink implements WaitLimit.Subject {
             invalidateLater(changes);
             throw e;
         }
+    }
+
+    /** For changes that have failed, but may still be committed. It does not wait. */
+    public void hideUnknown(Changes changes) {
+        coherence.writer.hideUnknown(changes.items());
+    }
+
+    /** Empties the cache in all processes, and waits a little for that. */
+    public void invalidateAtStart() {
+        Changes all = new Changes();
+        all.addGroup(Hashes.EVERYTHING);
+        CountDownLatch done = new CountDownLatch(1);
+        invalidateLater(all).whenComplete((nothing, failure) -> done.countDown());
+        LoadQueue.await(done, START_WAIT);
     }
 
     /** For data that has changed already. */

@@ -35,7 +35,7 @@ sealed interface TableReader {
      * @param element null if they are values
      * @param isRestricted whether an update can reveal an element
      * @param ignoresOtherColumns whether an update matters only if it has the owner's columns
-     * @param hasOptionalOwner whether an insert that leaves out the owner's columns makes them null
+     * @param hasOptionalOwner whether an insert that leaves out the owner's columns makes them null, unless they have a default
      */
     record OfCollection(
             long role,

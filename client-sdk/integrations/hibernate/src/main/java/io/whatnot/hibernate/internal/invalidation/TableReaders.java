@@ -1,15 +1,14 @@
 package io.whatnot.hibernate.internal.invalidation;
 
+import io.whatnot.hibernate.internal.admission.SqlText;
 import io.whatnot.hibernate.internal.cluster.Hashes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.MappingMetamodel;
@@ -36,8 +35,11 @@ final class TableReaders {
     /** By the tables' hashes. */
     private final Map<Long, List<TableReader>> readers = new HashMap<>();
 
-    /** By their plain names, all that are mapped. */
+    /** By their {@linkplain Dependents#keyOf keys}, the hashes of those that are mapped, or that a formula may read. */
     private final Map<String, Long> tables = new HashMap<>();
+
+    private final Map<Long, String> keys = new HashMap<>();
+    private final Set<String> mapped = new HashSet<>();
 
     /** @param cached the names of root entities, and the roles of collections */
     TableReaders(MappingMetamodel mapping, Set<String> cached) {
@@ -55,15 +57,47 @@ final class TableReaders {
     }
 
     private void know(String[] names) {
-        Stream.of(names).forEach(name -> tables.put(Hashes.plainName(name), Hashes.table(name)));
+        for (String name : names) {
+            know(name);
+            mapped.add(Dependents.keyOf(name));
+        }
+    }
+
+    private long know(String name) {
+        long table = Hashes.table(name);
+        tables.put(Dependents.keyOf(name), table);
+        keys.put(table, Dependents.keyOf(name));
+        return table;
     }
 
     List<TableReader> of(long table) {
         return readers.getOrDefault(table, List.of());
     }
 
-    LongStream namedIn(Set<String> words) {
-        return words.stream().map(tables::get).filter(Objects::nonNull).mapToLong(Long::longValue);
+    Set<String> knownTables() {
+        return tables.keySet();
+    }
+
+    Set<String> mappedTables() {
+        return mapped;
+    }
+
+    long hashOf(String key) {
+        Long known = tables.get(key);
+        return known != null ? known : Hashes.table(key);
+    }
+
+    /** Saves each write the work of {@link Dependents#keyOf}. */
+    String keyOf(long table, String name) {
+        String known = keys.get(table);
+        return known != null ? known : Dependents.keyOf(name);
+    }
+
+    Set<String> tablesReadBy(long role) {
+        return keys.keySet().stream()
+                .filter(table -> of(table).stream().anyMatch(reader -> reader.role() == role))
+                .map(keys::get)
+                .collect(Collectors.toSet());
     }
 
     private void add(long table, TableReader reader) {
@@ -88,6 +122,18 @@ final class TableReaders {
             add(table, id == null ? new TableReader.Whole(role, false) : new TableReader.OfEntity(role, id, ignored));
         }
         hierarchyOf(root).forEach(entity -> addReferences(role, entity.getPropertyTypes(), root.getFactory()));
+        addSubqueries(role, root);
+    }
+
+    /** Any word of a formula with a subquery may be a table. */
+    private void addSubqueries(long role, EntityPersister member) {
+        hierarchyOf(member)
+                .flatMap(entity -> columnsOf(entity).stream())
+                .filter(SelectableMapping::isFormula)
+                .map(formula -> SqlText.of(formula.getSelectionExpression()).names())
+                .filter(words -> words.contains("select"))
+                .flatMap(Set::stream)
+                .forEach(word -> add(know(word), new TableReader.Whole(role, false)));
     }
 
     private Stream<EntityPersister> hierarchyOf(EntityPersister member) {
@@ -113,8 +159,7 @@ final class TableReaders {
         return ids;
     }
 
-    /** Whether the entity may depend on a column by which a one-to-many finds or orders its elements. */
-    private static boolean readsColumnsOf(EntityPersister entity, PluralAttributeMapping collection) {
+    private static List<SelectableMapping> columnsOf(EntityPersister entity) {
         List<SelectableMapping> own = new ArrayList<>();
         entity.getIdentifierMapping().forEachSelectable((index, column) -> own.add(column));
         entity.forEachAttributeMapping(attribute -> {
@@ -123,12 +168,17 @@ final class TableReaders {
                 attribute.forEachSelectable((index, column) -> own.add(column));
             }
         });
+        return own;
+    }
+
+    /** Whether the entity may depend on a column by which a one-to-many finds or orders its elements. */
+    private static boolean readsColumnsOf(EntityPersister entity, PluralAttributeMapping collection) {
         List<String> written = namesOf(collection.getKeyDescriptor().getKeyPart());
         if (collection.getIndexDescriptor() != null) {
             written.addAll(namesOf(collection.getIndexDescriptor()));
         }
         return entity.hasWhereRestrictions()
-                || own.stream()
+                || columnsOf(entity).stream()
                         .anyMatch(column -> column.isFormula()
                                 || written.contains(Hashes.plainName(column.getSelectionExpression())));
     }
@@ -172,6 +222,9 @@ final class TableReaders {
         Map<Long, KeyColumns> elementIds = element == null ? new HashMap<>() : idsOf(element);
         if (element != null) {
             all.addAll(tablesOf(element));
+            if (isSorted) {
+                addSubqueries(role, element);
+            }
         }
         if (mapping.getElementDescriptor() instanceof ManyToManyCollectionPart link && element != null) {
             elementIds.put(

@@ -150,10 +150,9 @@ abstract class CachedRole implements CachedDomainDataAccess {
         }
     }
 
+    /** Hibernate calls it for all roles before a native statement, whatever that writes. */
     @Override
-    public void removeAll(SharedSessionContractImplementor session) {
-        SessionContext.of(session).writes(changes -> changes.addGroup(role));
-    }
+    public void removeAll(SharedSessionContractImplementor session) {}
 
     @Override
     public @Nullable SoftLock lockRegion() {

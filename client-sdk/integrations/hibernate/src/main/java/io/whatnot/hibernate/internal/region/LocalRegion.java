@@ -47,7 +47,8 @@ public abstract class LocalRegion implements Region, ExtendedStatisticsSupport, 
         return settings.services.get();
     }
 
-    final @Nullable Object get(SessionContext context, Object key) {
+    final @Nullable Object get(SessionContext context, Object plainKey) {
+        Object key = services().localKey(plainKey);
         Load load = values.getIfPresent(key);
         if (load == null || !context.sees(load)) {
             load = context.ownLoad(this, key);
@@ -62,7 +63,7 @@ public abstract class LocalRegion implements Region, ExtendedStatisticsSupport, 
     }
 
     final boolean contains(Object key) {
-        Load load = values.getIfPresent(key);
+        Load load = values.getIfPresent(services().localKey(key));
         return load != null && load.entry().isCurrent();
     }
 

@@ -2,10 +2,13 @@ package io.whatnot.hibernate.internal.session;
 
 import io.whatnot.hibernate.internal.cluster.Hashes;
 import io.whatnot.hibernate.internal.invalidation.RowWrite;
+import java.sql.Connection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.hibernate.boot.registry.StandardServiceInitiator;
 import org.hibernate.engine.jdbc.mutation.JdbcValueBindings;
 import org.hibernate.engine.jdbc.mutation.MutationExecutor;
@@ -24,6 +27,7 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.hibernate.sql.model.MutationOperation;
 import org.hibernate.sql.model.MutationOperationGroup;
+import org.hibernate.sql.model.TableMapping;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +64,7 @@ public final class RowListener implements MutationExecutorService {
             BatchKeyAccess batch, MutationOperationGroup statements, SharedSessionContractImplementor session) {
         MutationExecutor executor = usual.createExecutor(batch, statements, session);
         SessionContext context = SessionContext.ifCached(session);
-        if (context == null) {
+        if (context == null || !context.services.dependents().hasAny()) {
             return executor;
         }
         return Interception.of(MutationExecutor.class, (proxy, method, arguments) -> {
@@ -68,7 +72,7 @@ public final class RowListener implements MutationExecutorService {
                 return Interception.proceed(executor, method, arguments);
             }
             note(context, statements, executor.getJdbcValueBindings(), (TableInclusionChecker) arguments[2]);
-            Object result = Interception.proceed(executor, method, arguments);
+            Object result = context.withOwnStatements(() -> Interception.proceed(executor, method, arguments));
             if (result instanceof GeneratedValues generated
                     && statements.getMutationTarget() instanceof EntityPersister entity) {
                 Object id = generated.getGeneratedValue(entity.getIdentifierMapping());
@@ -89,11 +93,25 @@ public final class RowListener implements MutationExecutorService {
         for (int i = 0; i < statements.getNumberOfOperations(); i++) {
             MutationOperation statement = statements.getOperation(i);
             if (statement != null && (included == null || included.include(statement.getTableDetails()))) {
-                RowWrite write =
-                        describe(statements, statement.getTableDetails().getTableName(), values);
-                context.writes(changes -> context.services.dependents().addRows(write, changes));
+                TableMapping table = statement.getTableDetails();
+                RowWrite write = describe(statements, table.getTableName(), values);
+                Connection connection = context.connection();
+                context.writes(changes -> {
+                    context.services.dependents().addRows(write, connection, changes);
+                    customSqlOf(table, statements)
+                            .forEach(sql -> context.services.statements().addOwn(sql, Set.of(), connection, changes));
+                });
             }
         }
+    }
+
+    /** The update of an optional table can insert or delete its row. */
+    private static Stream<String> customSqlOf(TableMapping table, MutationOperationGroup statements) {
+        Stream<TableMapping.MutationDetails> used = table.isOptional()
+                ? Stream.of(table.getInsertDetails(), table.getUpdateDetails(), table.getDeleteDetails())
+                : Stream.of(table.getInsertDetails(), table.getUpdateDetails(), table.getDeleteDetails())
+                        .filter(details -> details.getMutationType() == statements.getMutationType());
+        return used.map(TableMapping.MutationDetails::getCustomSql).filter(Objects::nonNull);
     }
 
     private RowWrite describe(MutationOperationGroup statements, String table, JdbcValueBindings values) {

@@ -2,11 +2,13 @@ package io.whatnot.hibernate.internal.session;
 
 import io.whatnot.cache.internal.Obstacle;
 import io.whatnot.cache.internal.Reason;
+import io.whatnot.cache.internal.TenantKey;
 import io.whatnot.client.internal.coherence.read.Entry;
 import io.whatnot.hibernate.internal.admission.Admission;
 import io.whatnot.hibernate.internal.admission.Origin;
 import io.whatnot.hibernate.internal.cluster.Changes;
 import java.lang.ref.WeakReference;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -112,7 +114,11 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
 
     /** Whether the database would give this session the same value. */
     public boolean sees(Load load) {
-        return !hasFailed && load.entry().isUnwrittenSince(sinceNanos) && !changes.hasAny(load.items());
+        return !hasFailed && load.entry().isUnwrittenSince(sinceNanos) && !isUncommitted(load.items());
+    }
+
+    private boolean isUncommitted(long[] items) {
+        return changes.hasAny(items) || services.plain().hidesAny(items);
     }
 
     /** PostgreSQL refuses the rest of the transaction, and {@code find} can swallow that failure. */
@@ -131,16 +137,21 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
      *
      * @param items the hashes of all that it depends on
      */
-    public boolean offer(Load.Store store, String subject, Object key, Object value, Supplier<long[]> items) {
-        if (phase == Phase.COMMITTING) {
+    public boolean offer(Load.Store store, String subject, Object plainKey, Object value, Supplier<long[]> items) {
+        Object key = services.localKey(plainKey);
+        if (TenantKey.isOfUnknownTenant(key)) {
+            return refuse(store, Obstacle.UNKNOWN_TENANT);
+        } else if (!services.hasStarted().getAsBoolean()) {
+            return refuse(store, Obstacle.NO_CLUSTER);
+        } else if (phase == Phase.COMMITTING) {
             return refuse(store, Obstacle.ENDING_TRANSACTION);
         } else if (loads.getOrDefault(store, Map.of()).size() >= store.capacity()) {
             return refuse(store, Obstacle.TOO_MANY);
         }
         long[] all = items.get();
         Entry<Object> entry = services.cluster().coherence.beginLoad(all[0], all);
-        if (entry == null || changes.hasAny(all) || !isOnAllReplicas(entry, sinceNanos)) {
-            return refuse(store, obstacleOf(changes.hasAny(all) ? null : entry, sinceNanos));
+        if (entry == null || isUncommitted(all) || !isOnAllReplicas(entry, sinceNanos)) {
+            return refuse(store, obstacleOf(isUncommitted(all) ? null : entry, sinceNanos));
         }
         Load load = new Load(entry.fill(value), all);
         Admission admission = services.admission();
@@ -172,6 +183,26 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
     }
 
     // ---- writing
+
+    /** The one on which it is about to write. */
+    Connection connection() {
+        return session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection();
+    }
+
+    /** Code of Hibernate that sends statements. */
+    interface Sending<T extends @Nullable Object, E extends Throwable> {
+        T run() throws E;
+    }
+
+    /** Runs statements that were noted, so that a wrapped data source does not take them for plain ones. */
+    <T extends @Nullable Object, E extends Throwable> T withOwnStatements(Sending<T, E> sending) throws E {
+        boolean former = services.plain().setOwn(true);
+        try {
+            return sending.run();
+        } finally {
+            services.plain().setOwn(former);
+        }
+    }
 
     /** Notes a write before its statement. */
     public void writes(Consumer<Changes> write) {

@@ -3,10 +3,9 @@ package io.whatnot.hibernate.internal.session;
 import io.whatnot.hibernate.internal.admission.Getters;
 import io.whatnot.hibernate.internal.admission.Origin;
 import io.whatnot.hibernate.internal.admission.SqlText;
-import io.whatnot.hibernate.internal.cluster.Hashes;
-import io.whatnot.hibernate.internal.invalidation.Dependents;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.sql.Connection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -66,38 +65,26 @@ public final class StatementListener extends JdbcServicesImpl {
     public JdbcMutationExecutor getJdbcMutationExecutor() {
         return (statement, parameters, prepare, check, execution) -> {
             SessionContext context = SessionContext.ifCached(execution.getSession());
-            if (context != null) {
-                // The application may have misspelled the tables of a native statement. Its class has moved between the
-                // versions.
-                boolean isNative = statement.getClass().getSimpleName().endsWith("Native");
-                noteWrite(
-                        context,
-                        statement.getAffectedTableNames(),
-                        isNative ? SqlText.of(statement.getSqlString()).names() : Set.of());
+            SessionContext.Sending<Integer, RuntimeException> sending = () ->
+                    StandardJdbcMutationExecutor.INSTANCE.execute(statement, parameters, prepare, check, execution);
+            if (context == null) {
+                return sending.run();
             }
             try {
-                return StandardJdbcMutationExecutor.INSTANCE.execute(statement, parameters, prepare, check, execution);
+                noteWrite(context, statement.getSqlString(), statement.getAffectedTableNames());
+                return context.withOwnStatements(sending);
             } catch (JDBCException e) {
-                if (context != null) {
-                    context.statementFailed();
-                }
+                context.statementFailed();
                 throw e;
             }
         };
     }
 
-    /** A statement that names no table may write any. */
-    private static void noteWrite(SessionContext context, @Nullable Set<String> tables, Set<String> words) {
-        Dependents dependents = context.services.dependents();
-        context.writes(changes -> {
-            if (tables == null
-                    || tables.isEmpty()
-                    || tables.stream().anyMatch(name -> name == null || name.isBlank())) {
-                changes.addGroup(Hashes.EVERYTHING);
-            } else {
-                dependents.addTables(dependents.tablesOf(tables, words), changes);
-            }
-        });
+    private static void noteWrite(SessionContext context, String sql, @Nullable Set<String> tables) {
+        Set<String> declared =
+                tables == null || tables.stream().anyMatch(name -> name == null || name.isBlank()) ? Set.of() : tables;
+        Connection connection = context.connection();
+        context.writes(changes -> context.services.statements().addOwn(sql, declared, connection, changes));
     }
 
     @Override
@@ -179,9 +166,10 @@ public final class StatementListener extends JdbcServicesImpl {
         @SuppressWarnings("unchecked") // so Hibernate declares it
         Set<String> tables = Objects.requireNonNullElse(
                 (Set<String>) Getters.ifPresent(statement, "getAffectedTableNames"), Set.of());
-        if (sql.writes()) { // as for a bulk statement on several tables in PostgreSQL. Those of a native query may be
-            // only its result's
-            noteWrite(context, context.origin == Origin.QUERY ? tables : null, sql.names());
+        if (sql.writes()) {
+            // A bulk statement on several tables can be such a query. The tables of a native one may be only its
+            // result's.
+            noteWrite(context, statement.getSqlString(), context.origin == Origin.QUERY ? tables : null);
         }
         if (!isCacheable) {
             return proceed(method, arguments);

@@ -145,7 +145,6 @@ public final class Hierarchies {
     }
 
     @Entity(name = "Warehouse")
-    @NotStored
     public static class Warehouse extends Row {
         @Formula("(select count(*) from Stock s where s.name = name)")
         @Derived

@@ -1,4 +1,4 @@
-package io.whatnot.spring.tables;
+package io.whatnot.cache.internal.sql;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -23,7 +23,7 @@ public record TableName(@Nullable String qualifier, String table) {
     }
 
     /** PostgreSQL ignores all but the first 63 bytes of a name. Elsewhere, tables that share them only cause needless evictions. */
-    static String shortened(String name) {
+    public static String shortened(String name) {
         if (name.length() <= BYTES_MAX / 3) {
             return name;
         }
@@ -32,7 +32,7 @@ public record TableName(@Nullable String qualifier, String table) {
         return name.substring(0, rest.position());
     }
 
-    boolean means(Schema.Table other) {
+    public boolean means(Schema.Table other) {
         return table.equals(other.key()) && (qualifier == null || other.isIn(qualifier));
     }
 }

@@ -1,6 +1,5 @@
-package io.whatnot.spring.tables;
+package io.whatnot.cache.internal.sql;
 
-import io.whatnot.cache.internal.SqlTokens;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,7 +11,7 @@ import java.util.function.Predicate;
  * The tables that a text of SQL writes and reads, found in linear time. A query writes nothing, and an INSERT, UPDATE, DELETE or MERGE
  * of one table only that table, also inside a query. Any other text writes each table that it mentions. Names are in lower case, without schemas and quotes.
  */
-final class SqlScan {
+public final class SqlScan {
     /** With more names than this, it counts as a write of all tables. */
     private static final int NAMES_MAX = 10_000;
 
@@ -32,6 +31,7 @@ final class SqlScan {
     private boolean mayCommit;
     private boolean mayBegin;
     private boolean hasSeveral;
+    private boolean switchesContext;
 
     private SqlScan(Predicate<String> isRelevant, boolean isDialectTested) {
         this.isRelevant = isRelevant;
@@ -42,7 +42,7 @@ final class SqlScan {
      * @param isRelevant tells the names of tables, and their words, from those that the scan may forget
      * @param isDialectTested false lets a verb count in any place
      */
-    static SqlScan of(String sql, Predicate<String> isRelevant, boolean isDialectTested) {
+    public static SqlScan of(String sql, Predicate<String> isRelevant, boolean isDialectTested) {
         SqlScan scan = new SqlScan(isRelevant, isDialectTested);
         scan.readStatements(sql);
         if (!scan.isUnderstood) {
@@ -52,7 +52,7 @@ final class SqlScan {
     }
 
     /** How it may change the table itself. */
-    Set<Change> changesOf(String table) {
+    public Set<Change> changesOf(String table) {
         boolean isMentioned = !isUnderstood
                 && (mentioned.size() + targets.size() >= NAMES_MAX || mentioned.containsAll(SqlTokens.wordsOf(table)));
         if (isMentioned) {
@@ -61,32 +61,52 @@ final class SqlScan {
         return targets.getOrDefault(table, Set.of());
     }
 
-    boolean writes() {
+    public boolean writes() {
         return !isUnderstood || !targets.isEmpty();
     }
 
+    /** Whether it writes only its {@link #targets}. */
+    public boolean isUnderstood() {
+        return isUnderstood;
+    }
+
+    /** The tables of its plain writes. */
+    public Set<String> targets() {
+        return targets.keySet();
+    }
+
+    /** Whether it is not understood, and has one of these relevant words. */
+    public boolean mentionsAny(Set<String> words) {
+        return mentioned.size() >= NAMES_MAX || words.stream().anyMatch(mentioned::contains);
+    }
+
+    /** Whether it may let later statements see other data, as by another schema, a role, or a setting for row-level security. */
+    public boolean switchesContext() {
+        return switchesContext;
+    }
+
     /** The names after FROM and JOIN in its queries. It may miss some. */
-    Set<String> read() {
+    public Set<String> read() {
         return read;
     }
 
     /** Whether it may commit the transaction, as any DDL does in MySQL. */
-    boolean mayCommit() {
+    public boolean mayCommit() {
         return mayCommit;
     }
 
     /** Whether it may begin a transaction although the connection has auto-commit. */
-    boolean mayBegin() {
+    public boolean mayBegin() {
         return mayBegin;
     }
 
     /** Whether it may have more than one statement. */
-    boolean hasSeveral() {
+    public boolean hasSeveral() {
         return hasSeveral;
     }
 
     /** Adds the writes of another text. */
-    void add(SqlScan other) {
+    public void add(SqlScan other) {
         other.targets.forEach(this::addTarget);
         other.mentioned.forEach(this::mention);
         isUnderstood &= other.isUnderstood;
@@ -124,6 +144,7 @@ final class SqlScan {
         }
         statement.end();
         mayCommit |= !statement.isDataStatement();
+        switchesContext |= statement.switchesContext();
         mayBegin |= statement.hasLeadingWord(BEGINS_TRANSACTION);
         if (!statement.isUnderstood(isDialectTested)) {
             isUnderstood = false;

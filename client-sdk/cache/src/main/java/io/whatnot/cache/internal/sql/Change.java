@@ -1,7 +1,7 @@
-package io.whatnot.spring.tables;
+package io.whatnot.cache.internal.sql;
 
 /** The ways to change a table, which differ in their cascades. */
-enum Change {
+public enum Change {
     INSERT,
     UPDATE,
     DELETE,

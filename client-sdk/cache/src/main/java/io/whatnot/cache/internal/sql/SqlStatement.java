@@ -1,6 +1,5 @@
-package io.whatnot.spring.tables;
+package io.whatnot.cache.internal.sql;
 
-import io.whatnot.cache.internal.SqlTokens;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -26,6 +25,10 @@ final class SqlStatement {
     /** A statement follows them and their clauses. */
     private static final Set<String> PREFIXES = Set.of("with", "explain", "describe");
 
+    /** What SET can change for a tenant. A name with a dot is one of PostgreSQL's own settings of an application. */
+    private static final Set<String> CONTEXTS =
+            Set.of("search_path", "schema", "current_schema", "catalog", "role", "authorization", ".");
+
     private static final Set<String> BEFORE_NAME = Set.of("with", "recursive", ",", ".");
     private static final Set<String> BEFORE_INNER_STATEMENT = Set.of("as", "materialized", "table", "from");
 
@@ -45,6 +48,7 @@ final class SqlStatement {
     private String beforePrevious = "";
     private @Nullable SqlWrite write;
     private boolean knowsAllTargets = true;
+    private boolean callsSetConfig;
 
     // Only for a dialect that is not tested.
     private boolean followsStrayVerb;
@@ -91,6 +95,7 @@ final class SqlStatement {
         hasStrayVerb |= followsStrayVerb && !code.equals("("); // that is a function
         followsStrayVerb = CHANGING.contains(code) && !isVerb && !isUpsert && !previous.equals("for");
         hasStrayInto |= code.equals("into") && write != null && !SqlWrite.VERBS.contains(previous);
+        callsSetConfig |= code.equals("(") && previous.equals("set_config");
         beforePrevious = previous;
         previous = code;
     }
@@ -129,6 +134,16 @@ final class SqlStatement {
     boolean hasLeadingWord(Set<String> words) {
         return words.contains(head.get(0))
                 || (head.get(0).equals("set") && head.stream().anyMatch(words::contains));
+    }
+
+    /** See {@link SqlScan#switchesContext}. */
+    boolean switchesContext() {
+        boolean isSetting = head.get(0).equals("set") || (head.get(0).equals("alter") && head.indexOf("session") == 1);
+        return callsSetConfig
+                || head.get(0).equals("use")
+                || (isSetting
+                        && !head.contains("@") // MySQL's @@session.time_zone
+                        && head.stream().limit(4).anyMatch(CONTEXTS::contains));
     }
 
     /** Whether it writes no other tables than those that it has reported. */

@@ -1,6 +1,5 @@
-package io.whatnot.spring.tables;
+package io.whatnot.cache.internal.sql;
 
-import io.whatnot.cache.internal.SqlTokens;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

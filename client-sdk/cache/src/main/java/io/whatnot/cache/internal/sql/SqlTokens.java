@@ -1,4 +1,4 @@
-package io.whatnot.cache.internal;
+package io.whatnot.cache.internal.sql;
 
 import java.util.ArrayList;
 import java.util.List;

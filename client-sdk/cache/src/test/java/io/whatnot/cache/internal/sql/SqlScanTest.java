@@ -1,4 +1,4 @@
-package io.whatnot.spring.tables;
+package io.whatnot.cache.internal.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

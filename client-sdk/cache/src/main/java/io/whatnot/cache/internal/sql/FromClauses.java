@@ -1,6 +1,5 @@
-package io.whatnot.spring.tables;
+package io.whatnot.cache.internal.sql;
 
-import io.whatnot.cache.internal.SqlTokens;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
