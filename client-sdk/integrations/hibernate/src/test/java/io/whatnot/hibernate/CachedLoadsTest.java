@@ -9,6 +9,7 @@ import io.whatnot.hibernate.Model.Product;
 import io.whatnot.hibernate.Model.Shelf;
 import io.whatnot.hibernate.internal.CoherentRegionFactory;
 import jakarta.persistence.LockModeType;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -155,6 +156,20 @@ final class CachedLoadsTest extends TwoInstances {
 
             assertThat(readersPrice()).as("the price in the old snapshot").isEqualTo(10);
             assertThat(cached(TwoInstances::price)).isEqualTo(11);
+        }
+    }
+
+    @Test
+    void aPassedConnectionKeepsItsOlderSnapshot() throws SQLException {
+        try (Connection passed = database.getConnection()) {
+            passed.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+            passed.setAutoCommit(false);
+            passed.createStatement().execute("select * from Product");
+            setPrice(20);
+            assertThat(cached(TwoInstances::price)).isEqualTo(20);
+            try (Session session = reader.withOptions().connection(passed).openSession()) {
+                assertThat(price(session)).isEqualTo(10);
+            }
         }
     }
 

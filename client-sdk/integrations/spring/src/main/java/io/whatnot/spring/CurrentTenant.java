@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface CurrentTenant {
-    /** The tenant of this thread, which is compared by {@code equals}. Null or an exception stands for none. */
+    /** The tenant of this thread, or null for none. It becomes part of a key, so it must be immutable. An exception counts as a tenant of its own. */
     @Nullable
     Object get();
 }

@@ -63,7 +63,7 @@ final class CacheScopesTest {
         EntityManagerHolder holder = new EntityManagerHolder((EntityManager) Proxy.newProxyInstance(
                 EntityManager.class.getClassLoader(),
                 new Class<?>[] {EntityManager.class},
-                (self, method, with) -> null));
+                (self, method, with) -> method.getName().equals("isOpen") ? true : null));
         holder.setSynchronizedWithTransaction(isOfTransaction);
         TransactionSynchronizationManager.bindResource("factory", holder);
         try {

@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.spring.cache.RequestStart;
 import io.whatnot.testing.LocalCluster;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +35,9 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.UserCredentialsDataSourceAdapter;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Both kinds of cache beside plain JDBC, other versions and tenants. {@link DeploymentsDifferentialTest} has the results; this has the costs and the words. */
 @Timeout(120)
@@ -96,6 +104,25 @@ final class DeploymentsTest {
         awaitHit(store, Store.Customer.class, 1);
         store.jdbc.update("update client set name = 'new'");
         assertThat(store.name(1)).isEqualTo("new");
+    }
+
+    @Test
+    void anUpdatableResultSetWritesItsTable() {
+        Store store = start(Store.Version.OLD);
+        awaitHit(store, Store.Customer.class, 1);
+        store.jdbc.execute((ConnectionCallback<Object>) connection -> {
+            try (Statement query =
+                    connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE)) {
+                ResultSet rows = query.executeQuery("select * from customer where id = 1");
+                rows.next();
+                assertThat(store.name(1)).isEqualTo("old");
+                rows.updateString("name", "new");
+                rows.updateRow();
+                assertThat(store.name(1)).isEqualTo("new");
+            }
+            return null;
+        });
+        awaitHit(store, Store.Customer.class, 1);
     }
 
     @Test
@@ -216,7 +243,7 @@ final class DeploymentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"set schema public", "use public", "setSchema"})
+    @ValueSource(strings = {"set schema public", "use public", "setSchema", "another user"})
     void afterASignOfTenantsNothingIsServed(String sign, CapturedOutput log) {
         Store store = start(Store.Version.OLD);
         awaitHit(store, Store.Customer.class, 1);
@@ -230,6 +257,14 @@ final class DeploymentsTest {
     }
 
     private static void show(String sign, Store store) {
+        if (sign.equals("another user")) {
+            UserCredentialsDataSourceAdapter asUser = new UserCredentialsDataSourceAdapter();
+            asUser.setTargetDataSource(store.jdbc.getDataSource());
+            asUser.setCredentialsForCurrentThread("acme", "");
+            store.jdbc.execute("create user acme password '' admin");
+            new JdbcTemplate(asUser).execute("select 1");
+            return;
+        }
         store.jdbc.execute((ConnectionCallback<Object>) connection -> {
             if (sign.equals("setSchema")) {
                 connection.setSchema("PUBLIC");
@@ -260,6 +295,16 @@ final class DeploymentsTest {
     }
 
     @Test
+    void aThreadWhoseTenantFailsGetsNothingOfTheDefaultOne() {
+        CurrentTenant tenant = () -> Store.TENANT.get().equals("acme") ? null : Integer.parseInt("none");
+        Store store =
+                start(Store.Version.OLD, database, context -> context.registerBean(CurrentTenant.class, () -> tenant));
+        store.services.note(1, () -> "of the default");
+        Store.TENANT.set("globex");
+        assertThat(store.services.note(1, () -> "a miss")).isEqualTo("a miss");
+    }
+
+    @Test
     void springsCachesAskHibernatesResolver() {
         Store store = start(Store.Version.OLD, database, context -> context.registerBean(Resolver.class));
         assertThat(store.services.note(1, Store.TENANT::get)).isEqualTo("acme");
@@ -281,6 +326,25 @@ final class DeploymentsTest {
     }
 
     // ---- copies
+
+    @Test
+    void aChangeThatAnOpenSessionDoesNotSaveIsNotStored() {
+        Store store = start(Store.Version.OLD);
+        store.services.note(2, () -> "starts the cache");
+        EntityManagerFactory unit = store.context.getBean(EntityManagerFactory.class);
+        for (int discount : List.of(50, 0)) {
+            RequestStart request = new RequestStart();
+            try (request;
+                    EntityManager open = unit.createEntityManager()) {
+                TransactionSynchronizationManager.bindResource(unit, new EntityManagerHolder(open));
+                open.find(Store.Item.class, 1).price -= discount;
+                store.services.note(1, () -> open.find(Store.Item.class, 1).price);
+            } finally {
+                TransactionSynchronizationManager.unbindResource(unit);
+            }
+        }
+        assertThat(store.services.<Object>note(1, () -> "a miss")).isEqualTo(0);
+    }
 
     @Test
     void anEntityIsCopiedUnlessAPartIsNotLoaded(CapturedOutput log) {

@@ -1,7 +1,5 @@
 package io.whatnot.spring;
 
-import io.whatnot.spring.tables.WrappedDataSource;
-import javax.sql.DataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -9,6 +7,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.spring.tables.WrappedDataSource;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import java.lang.reflect.Proxy;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import javax.sql.DataSource;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
@@ -192,7 +192,9 @@ final class MovingOverTest {
     @Test
     void anotherSecondLevelCacheIsRefusedUnlessItIsTrusted() {
         withUnit(enabled, new LocalRegions())
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("LocalRegions, and can give them entities"));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("LocalRegions, and can give them entities"));
         withUnit(enabled.withPropertyValues("whatnot.cache.trust-region-factory=true"), new LocalRegions())
                 .run(context -> assertThat(context).hasNotFailed());
     }

@@ -125,6 +125,8 @@ public final class ClientMain {
             case ONE_CACHE -> CacheLoads.hitsInCaches(whatnot(1), folder, 1);
             case MANY_CACHES -> CacheLoads.hitsInCaches(whatnot(1), folder, 100);
             case CACHEABLE -> CacheableLoad.of(springCaches(), connections);
+            case CACHEABLE_COPY ->
+                CacheableLoad.ofCopies(new CoherentCacheManager(whatnot(1).namespace(0)), connections);
             case MIX_3_1 -> mix(3, folder).rate(0.01);
             case MIX_3_10 -> mix(3, folder).rate(0.1);
             case MIX_12_1 -> mix(12, folder).rate(0.01);

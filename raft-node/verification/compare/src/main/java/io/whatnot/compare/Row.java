@@ -78,6 +78,7 @@ enum Row {
     ONE_CACHE("hits per second in a cache with 100,000 entries", 1, WHATNOT),
     MANY_CACHES("the same in 100 caches with 1,000 entries each", 1, WHATNOT),
     CACHEABLE("hits of a `@Cacheable` method per second, with 1,000 entries", 1, WHATNOT, REDIS, REDISSON, CAFFEINE),
+    CACHEABLE_COPY("the same with a copy of a mutable object of 20 fields", 1, WHATNOT),
     MIX_3_1("cache operations per second, 3 instances, 1 % writes", 12, WHATNOT, REDISSON, INFINISPAN),
     MIX_3_10("cache operations per second, 3 instances, 10 % writes", 12, WHATNOT, REDISSON, INFINISPAN),
     MIX_12_1("cache operations per second, 12 instances, 1 % writes", 12, WHATNOT, REDISSON, INFINISPAN),
@@ -115,7 +116,7 @@ enum Row {
                     case OWN_PATHS_CACHED, ELASTIC_64 -> 40;
                     case MIX_3_1 -> 30;
                     case UPDATE -> 15;
-                    case HAND_OVERS, CACHEABLE, MIX_12_1, LOADS, READERS_10 -> 6;
+                    case HAND_OVERS, CACHEABLE, CACHEABLE_COPY, MIX_12_1, LOADS, READERS_10 -> 6;
                     default -> 0;
                 });
     }

@@ -5,6 +5,8 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
 import io.whatnot.spring.WhatnotAutoConfiguration;
 import io.whatnot.spring.WhatnotCacheAutoConfiguration;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -13,6 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
@@ -21,11 +25,14 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * The program behind {@code scripts/compare --tables}. Two applications share one client of a cluster of three. One evicts by hand, and the
- * other lists its table. They take turns after each operation, and another instance reads both caches.
+ * other lists its table and has Hibernate's cache. They take turns after each operation, and another instance reads both caches.
  */
 public final class TablesMain {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -147,6 +154,23 @@ public final class TablesMain {
         return pool;
     }
 
+    /** Its cache only has to look at the statements. */
+    @Entity(name = "cached")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Cached {
+        @Id
+        int id;
+    }
+
+    private static LocalContainerEntityManagerFactoryBean unitOn(DataSource database) {
+        LocalContainerEntityManagerFactoryBean unit = new LocalContainerEntityManagerFactoryBean();
+        unit.setDataSource(database);
+        unit.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        unit.setManagedTypes(PersistenceManagedTypes.of(Cached.class.getName()));
+        unit.setJpaPropertyMap(Map.of("hibernate.cache.region.factory_class", "whatnot"));
+        return unit;
+    }
+
     private NamespaceManager instance(DataSource database) {
         NamespaceManager instance = NamespaceManager.builder()
                 .cluster("shop")
@@ -165,11 +189,17 @@ public final class TablesMain {
                 "true",
                 "whatnot.cache.defaults.read-wait",
                 "1m",
+                "whatnot.cache.watch-data-sources",
+                listsTable,
                 "whatnot.cache.caches.by-table." + (listsTable ? "tables" : "maximum-size"),
                 listsTable ? "listed" : "10");
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("comparison", properties));
         context.registerBean(NamespaceManager.class, () -> client);
         context.registerBean(DataSource.class, this::pool);
+        if (listsTable) {
+            context.registerBean(
+                    LocalContainerEntityManagerFactoryBean.class, () -> unitOn(context.getBean(DataSource.class)));
+        }
         context.registerBean(
                 JdbcTransactionManager.class, () -> new JdbcTransactionManager(context.getBean(DataSource.class)));
         context.registerBean(

@@ -20,8 +20,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.Vector;
@@ -90,15 +89,14 @@ final class Containers {
         }
     }
 
-    @SuppressWarnings("unchecked") // the comparator gets copies of what it has compared before
     private static Object copy(
             Collection<?> original,
             Supplier<Collection<@Nullable Object>> empty,
             boolean isView,
             boolean isReadOnly,
             Copier.Run run) {
-        Collection<@Nullable Object> copy = original instanceof SortedSet<?> sorted
-                ? new TreeSet<>((Comparator<Object>) sorted.comparator())
+        Collection<@Nullable Object> copy = original instanceof Set<?> keys && isSorted(keys)
+                ? new TreeSet<>(comparatorOf(keys, run))
                 : empty.get();
         Object shown = isReadOnly ? readOnly(copy) : copy;
         run.reference(shown);
@@ -116,16 +114,14 @@ final class Containers {
         return shown;
     }
 
-    @SuppressWarnings("unchecked") // the comparator gets copies of what it has compared before
     private static Object copy(
             Map<?, ?> original,
             Supplier<Map<@Nullable Object, @Nullable Object>> empty,
             boolean isView,
             boolean isReadOnly,
             Copier.Run run) {
-        Map<@Nullable Object, @Nullable Object> copy = original instanceof SortedMap<?, ?> sorted
-                ? new TreeMap<>((Comparator<Object>) sorted.comparator())
-                : empty.get();
+        Map<@Nullable Object, @Nullable Object> copy =
+                isSorted(original.keySet()) ? new TreeMap<>(comparatorOf(original.keySet(), run)) : empty.get();
         Object shown = !isReadOnly
                 ? copy
                 : copy instanceof NavigableMap<?, ?> sorted
@@ -145,6 +141,22 @@ final class Containers {
         return shown;
     }
 
+    /** The JDK's views hand out the spliterator of the set behind them, which tells how that compares. */
+    private static boolean isSorted(Set<?> keys) {
+        Spliterator<?> behind = keys.spliterator();
+        String name = behind.getClass().getName();
+        if (name.startsWith("java.util.IdentityHashMap") || name.startsWith("java.util.WeakHashMap")) {
+            throw new Copier.Refusal("it has a set or a map that goes by identities or weak references");
+        }
+        return behind.hasCharacteristics(Spliterator.SORTED);
+    }
+
+    @SuppressWarnings("unchecked") // it gets copies of what it has compared before
+    private static @Nullable Comparator<Object> comparatorOf(Set<?> keys, Copier.Run run) {
+        Comparator<Object> own = (Comparator<Object>) keys.spliterator().getComparator();
+        return own == null || own.getClass().getName().startsWith("java.") ? own : run.copy(own);
+    }
+
     @SuppressWarnings("ReferenceEquality")
     private static boolean isCopy(@Nullable Object own, @Nullable Object original) {
         return own != original;
@@ -159,7 +171,7 @@ final class Containers {
                 : Collections.unmodifiableList((List<?>) copy);
     }
 
-    /** A view does not tell how the set behind it compares, so the copy is asked for another spelling of a key. */
+    /** The set behind a view may be another library's, so the copy is asked for another spelling of a key. */
     private static void finish(
             Set<?> original, Set<?> copy, boolean isView, boolean hasCopies, Runnable fill, Copier.Run run) {
         run.refills.add(() -> {

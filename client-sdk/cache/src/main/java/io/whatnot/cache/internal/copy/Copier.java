@@ -6,18 +6,22 @@ import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
 import com.esotericsoftware.kryo.kryo5.objenesis.strategy.StdInstantiatorStrategy;
 import com.esotericsoftware.kryo.kryo5.serializers.FieldSerializer;
+import com.esotericsoftware.kryo.kryo5.util.Util;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.sql.Time;
 import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Date;
 import java.util.EnumSet;
 import java.util.GregorianCalendar;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +59,17 @@ public final class Copier {
     /** Kryo would drop the nanoseconds of the last. */
     private static final Set<Class<?>> DATES = Set.of(Date.class, java.sql.Date.class, Time.class, Timestamp.class);
 
+    /** With Unsafe, Java 24 and later would warn, or refuse each copy. Only libraries share this Kryo, which reads the property once. */
+    private static final String UNSAFE = "kryo.unsafe";
+
+    static {
+        if (System.getProperty(UNSAFE) == null) {
+            System.setProperty(UNSAFE, "false");
+            Util.isUnsafeAvailable();
+            System.clearProperty(UNSAFE);
+        }
+    }
+
     private final UnaryOperator<Object> plain;
     private final Queue<Run> idle = new ArrayBlockingQueue<>(IDLE_MAX);
 
@@ -86,6 +101,9 @@ public final class Copier {
         /** In a cycle, an element can get into a set before it has the fields of its hash. These fill such containers again, and check them. */
         final List<Runnable> refills = new ArrayList<>();
 
+        /** Those of the classes that it has met. Programs compare them by identity, and share them without a cache too. */
+        private final Set<Object> constants = Collections.newSetFromMap(new IdentityHashMap<>());
+
         private int nesting;
 
         Run() {
@@ -109,12 +127,29 @@ public final class Copier {
         }
 
         private Object copyPlain(Object part) {
-            return Immutables.isImmutable(part.getClass()) ? part : super.copy(part);
+            if (Immutables.isImmutable(part.getClass())) {
+                return part;
+            }
+            getSerializer(part.getClass()); // finds its constants
+            return constants.contains(part) ? part : super.copy(part);
+        }
+
+        private void addConstantsOf(Class<?> type) {
+            Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                    .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                    .filter(field -> Modifier.isStatic(field.getModifiers()) && Modifier.isFinal(field.getModifiers()))
+                    .filter(Field::trySetAccessible)
+                    .flatMap(field -> Stream.ofNullable(Immutables.read(field, type)))
+                    .forEach(constants::add);
         }
 
         private <T> T share(T part) {
             if (!Immutables.isDeeplyImmutable(Objects.requireNonNull(part))) {
-                throw new Refusal("it has a " + part.getClass().getName());
+                Class<?> type = part.getClass();
+                throw new Refusal((Proxy.isProxyClass(type)
+                                ? "the proxy of " + type.getInterfaces()[0].getName()
+                                : "the class " + type.getName())
+                        + " is a resource, or has fields that are closed to Whatnot");
             }
             return part;
         }
@@ -122,6 +157,7 @@ public final class Copier {
         @Override
         @SuppressWarnings("rawtypes") // as Kryo declares it
         public Serializer getDefaultSerializer(Class type) {
+            addConstantsOf(type);
             return serializerOf(type);
         }
 
@@ -130,6 +166,9 @@ public final class Copier {
                 return super.getDefaultSerializer(type);
             } else if (DATES.contains(type)) {
                 return new OnlyCopying(date -> ((Date) date).clone());
+            } else if (type == Map.entry(1, 1).getClass()) {
+                return new OnlyCopying(entry -> Map.entry(
+                        copy(((Map.Entry<?, ?>) entry).getKey()), copy(((Map.Entry<?, ?>) entry).getValue())));
             }
             UnaryOperator<Object> own = type.isRecord() ? recordCopier(type) : Containers.copierOf(type, this);
             if (own != null) {

@@ -45,6 +45,7 @@ public final class SqlScan {
     public static SqlScan of(String sql, Predicate<String> isRelevant, boolean isDialectTested) {
         SqlScan scan = new SqlScan(isRelevant, isDialectTested);
         scan.readStatements(sql);
+        scan.switchesContext |= SessionSettings.mayChooseTenant(sql);
         if (!scan.isUnderstood) {
             scan.collectWords(scan.mayHideCodeInLiterals ? SqlTokens.ofAllText(sql) : SqlTokens.ofCode(sql));
         }

@@ -25,10 +25,6 @@ final class SqlStatement {
     /** A statement follows them and their clauses. */
     private static final Set<String> PREFIXES = Set.of("with", "explain", "describe");
 
-    /** What SET can change for a tenant. A name with a dot is one of PostgreSQL's own settings of an application. */
-    private static final Set<String> CONTEXTS =
-            Set.of("search_path", "schema", "current_schema", "catalog", "role", "authorization", ".");
-
     private static final Set<String> BEFORE_NAME = Set.of("with", "recursive", ",", ".");
     private static final Set<String> BEFORE_INNER_STATEMENT = Set.of("as", "materialized", "table", "from");
 
@@ -48,7 +44,6 @@ final class SqlStatement {
     private String beforePrevious = "";
     private @Nullable SqlWrite write;
     private boolean knowsAllTargets = true;
-    private boolean callsSetConfig;
 
     // Only for a dialect that is not tested.
     private boolean followsStrayVerb;
@@ -95,7 +90,6 @@ final class SqlStatement {
         hasStrayVerb |= followsStrayVerb && !code.equals("("); // that is a function
         followsStrayVerb = CHANGING.contains(code) && !isVerb && !isUpsert && !previous.equals("for");
         hasStrayInto |= code.equals("into") && write != null && !SqlWrite.VERBS.contains(previous);
-        callsSetConfig |= code.equals("(") && previous.equals("set_config");
         beforePrevious = previous;
         previous = code;
     }
@@ -138,12 +132,7 @@ final class SqlStatement {
 
     /** See {@link SqlScan#switchesContext}. */
     boolean switchesContext() {
-        boolean isSetting = head.get(0).equals("set") || (head.get(0).equals("alter") && head.indexOf("session") == 1);
-        return callsSetConfig
-                || head.get(0).equals("use")
-                || (isSetting
-                        && !head.contains("@") // MySQL's @@session.time_zone
-                        && head.stream().limit(4).anyMatch(CONTEXTS::contains));
+        return SessionSettings.mayChooseTenant(head);
     }
 
     /** Whether it writes no other tables than those that it has reported. */

@@ -3,6 +3,7 @@ package io.whatnot.cache.internal.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.esotericsoftware.kryo.kryo5.util.Util;
 import java.math.BigDecimal;
 import java.sql.Timestamp;
 import java.time.LocalDate;
@@ -200,14 +201,43 @@ final class CopierTest {
     }
 
     @Test
+    void aViewComparesAsTheMapBehindIt() {
+        Map<String, int[]> headers = new TreeMap<>(Comparator.comparing(String::strip));
+        headers.put("Accept", new int[1]);
+        assertThat(((Map<?, ?>) copier.copy(Collections.unmodifiableMap(headers))).get(" Accept "))
+                .isNotNull();
+        assertThat(((Set<?>) copier.copy(Collections.synchronizedSet(headers.keySet()))).contains(" Accept "))
+                .isTrue();
+    }
+
+    static final class Status {
+        static final Status OPEN = new Status();
+        static final Bean UNSET = new Bean(0, 0);
+
+        Object label = UNSET;
+    }
+
+    @Test
+    void aConstantStaysItself() {
+        assertThat(((Bean) copier.copy(new Bean(Status.OPEN, 1))).part).isSameAs(Status.OPEN);
+        assertThat(((Status) new Copier(UnaryOperator.identity()).copy(new Status())).label)
+                .isSameAs(Status.UNSET);
+    }
+
+    @Test
+    void itNeedsNoUnsafe() {
+        assertThat(copier.copy(new Bean(Map.entry(1, 2), 1))).hasFieldOrPropertyWithValue("part", Map.entry(1, 2));
+        assertThat(Util.isUnsafeAvailable()).isFalse();
+        assertThat(System.getProperty("kryo.unsafe")).isNull();
+    }
+
+    @Test
     void aReadOnlyCollectionStaysSo() {
         List<?> copy = (List<?>) copier.copy(List.of(new Bean(1, 2)));
         assertThatThrownBy(copy::clear).isInstanceOf(UnsupportedOperationException.class);
     }
 
     static Stream<Object> uncopiable() {
-        Map<String, int[]> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        headers.put("Accept", new int[1]);
         Bean chain = new Bean(1, 1);
         for (int i = 0; i < 100_000; i++) {
             chain = new Bean(chain, 1);
@@ -218,7 +248,7 @@ final class CopierTest {
                 new Page(),
                 new AtomicInteger(),
                 Thread.currentThread(),
-                Collections.unmodifiableMap(headers),
+                Collections.newSetFromMap(new IdentityHashMap<>()),
                 chain,
                 lambda,
                 new Decorating("Who", new ArrayList<>()),

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each case is a statement, an arrow, and what is expected. */
@@ -181,5 +182,26 @@ final class SqlScanTest {
         String sql = "delete from role;" + start + part.repeat((10_000_000 - start.length()) / part.length());
 
         assertThat(written(SqlScan.of(sql, TABLES::contains, true))).isEqualTo("role");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            SET search_path TO acme                            | true
+            set local role acme                                | true
+            use acme                                           | true
+            alter session set current_schema = acme            | true
+            set local app.tenant = 'acme'                      | true
+            select set_config('app.tenant', ?, true)           | true
+            select pg_catalog.set_config ('role', ?, true)     | true
+            select set_config(?, ?, true)                      | true
+            select set_config('statement_timeout', '5s', true) | false
+            set local hnsw.ef_search = 100                     | false
+            set pg_trgm.similarity_threshold = 0.3             | false
+            set random_page_cost = 1.1                         | false
+            set @@session.time_zone = '+00:00'                 | false
+            update member set role = 'owner'                   | false
+            """)
+    void someSettingsMayChooseATenant(String sql, boolean isSign) {
+        assertThat(SqlScan.of(sql, word -> true, true).switchesContext()).isEqualTo(isSign);
     }
 }

@@ -1,6 +1,5 @@
 package io.whatnot.hibernate.internal;
 
-import org.hibernate.engine.config.spi.ConfigurationService;
 import io.whatnot.hibernate.internal.region.NoTimestamps;
 import io.whatnot.hibernate.internal.session.LoadListener;
 import io.whatnot.hibernate.internal.session.QueuedChangesListener;
@@ -19,6 +18,7 @@ import org.hibernate.cache.internal.NoCachingRegionFactory;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.cache.spi.TimestampsCacheFactory;
 import org.hibernate.cfg.CacheSettings;
+import org.hibernate.engine.config.spi.ConfigurationService;
 import org.hibernate.engine.jdbc.mutation.spi.MutationExecutorService;
 import org.hibernate.engine.jdbc.spi.JdbcServices;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -64,7 +64,8 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             CoherentRegionFactory.LOG.warn(
                     "The settings mention Whatnot's second-level cache, but it is not in use. It needs exactly {}=whatnot.",
                     CacheSettings.CACHE_REGION_FACTORY);
-            registry.applySetting(LACKS_FACTORY, registry.getSettings().get(CacheSettings.CACHE_REGION_FACTORY) == null);
+            registry.applySetting(
+                    LACKS_FACTORY, registry.getSettings().get(CacheSettings.CACHE_REGION_FACTORY) == null);
         }
     }
 
@@ -115,7 +116,10 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
         RegionFactory other = factory.getServiceRegistry().getService(RegionFactory.class);
         if (other != null
                 && other.getClass() != NoCachingRegionFactory.class
-                && Boolean.TRUE.equals(factory.getServiceRegistry().requireService(ConfigurationService.class).getSettings().get(LACKS_FACTORY))) {
+                && Boolean.TRUE.equals(factory.getServiceRegistry()
+                        .requireService(ConfigurationService.class)
+                        .getSettings()
+                        .get(LACKS_FACTORY))) {
             throw new CacheException("The settings mention Whatnot's second-level cache, but Hibernate has chosen "
                     + other.getClass().getName() + ", which may keep old values. Set exactly "
                     + CacheSettings.CACHE_REGION_FACTORY + "=whatnot, or name the other one there");

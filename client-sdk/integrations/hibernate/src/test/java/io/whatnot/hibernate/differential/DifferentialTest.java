@@ -19,6 +19,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Random programs get the same results and errors, and leave the same rows, with and without the cache.
  *
+ * <p>It finds a difference if a {@code Refusal} is switched off, except for these. {@code KnownFaultsTest} and the tests of loads and
+ * transactions have examples of them: BATCHED_REFERENCE, REFERENCE_TO_TENANT, CHANGED_COLLECTION, EMPTY_SUBSELECT, HISTORY, WRITING_QUERY,
+ * CHANGING_QUERY, and those of the connection. UNCACHED_ELEMENTS only saves statements, and with an UNKNOWN_ARGUMENT there is no key.
+ *
  * <p>{@code -Dseconds} makes each variant run for so long, and {@code -Dseed} is the first seed. {@code -Dfamily} and {@code -Dvariant}
  * choose one. {@code -Ddatabase.url} names a server in place of H2. {@code -Ddifferential.traces=true} prints all exceptions.
  */

@@ -52,9 +52,9 @@ record Family(String name, List<Class<?>> types) {
             batched-subclass    Hierarchies   Tool Drill Loan
             table-per-class     Hierarchies   Drawing Shape Disc
             secondary-table     Hierarchies   Employee
-            second-mappings     Hierarchies   Stock StockName StockView Warehouse
+            second-mappings     Hierarchies   Stock StockName StockView Depot Warehouse
             uncached-joined     Hierarchies   Worker Driver Badge
-            tenants             Visibility    Tariff Ledger Booking
+            tenants             Visibility    Tariff Ledger Booking Audit
             resolved-filter     Visibility    Secret
             filters             Visibility    Shop Offer
             restrictions        Visibility    Club Fellow Medal

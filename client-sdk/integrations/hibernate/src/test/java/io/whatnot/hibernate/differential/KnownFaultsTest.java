@@ -13,15 +13,24 @@ import io.whatnot.hibernate.differential.model.Associations.Profile;
 import io.whatnot.hibernate.differential.model.Associations.Quote;
 import io.whatnot.hibernate.differential.model.Associations.Topic;
 import io.whatnot.hibernate.differential.model.Hierarchies.Badge;
+import io.whatnot.hibernate.differential.model.Hierarchies.Depot;
+import io.whatnot.hibernate.differential.model.Hierarchies.Drill;
 import io.whatnot.hibernate.differential.model.Hierarchies.Driver;
+import io.whatnot.hibernate.differential.model.Hierarchies.Loan;
+import io.whatnot.hibernate.differential.model.Hierarchies.Stock;
+import io.whatnot.hibernate.differential.model.Hierarchies.Warehouse;
 import io.whatnot.hibernate.differential.model.Identifiers.ByText;
 import io.whatnot.hibernate.differential.model.Plurals.Book;
 import io.whatnot.hibernate.differential.model.Plurals.Chapter;
+import io.whatnot.hibernate.differential.model.Plurals.Flock;
 import io.whatnot.hibernate.differential.model.Plurals.Poem;
+import io.whatnot.hibernate.differential.model.Plurals.Sheep;
 import io.whatnot.hibernate.differential.model.Values.Constant;
 import io.whatnot.hibernate.differential.model.Values.Mutables;
+import io.whatnot.hibernate.differential.model.Visibility.Audit;
 import io.whatnot.hibernate.differential.model.Visibility.Booking;
 import io.whatnot.hibernate.differential.model.Visibility.Fellow;
+import io.whatnot.hibernate.differential.model.Visibility.Ledger;
 import io.whatnot.hibernate.differential.model.Visibility.Medal;
 import io.whatnot.hibernate.differential.model.Visibility.Offer;
 import io.whatnot.hibernate.differential.model.Visibility.Secret;
@@ -70,7 +79,7 @@ final class KnownFaultsTest {
                 Variant.DEFAULTS,
                 family -> family.name()
                         .matches(
-                                "scalars|mutable-values|shared-id|arrays|resolved-filter|filters|tenants|restrictions|on-delete|text-ids|uncached-joined|joined-fetch"));
+                                "scalars|mutable-values|shared-id|arrays|resolved-filter|filters|tenants|restrictions|on-delete|text-ids|uncached-joined|joined-fetch|batche.*|second-mappings"));
     }
 
     @AfterAll
@@ -230,6 +239,79 @@ final class KnownFaultsTest {
         });
 
         assertNoDifference("joined-fetch");
+    }
+
+    @Test
+    void aSharedRowThatRefersToAnotherTenantsIsReadAsWithoutTheCache() {
+        persist(Ledger.class, "id", 1L);
+        write(session -> session.persist(create(Audit.class, "id", 1L, "ledger", session.find(Ledger.class, 1L))));
+        tenant = "globex";
+        for (int i = 0; i < 2; i++) {
+            read(session -> catchThrowable(() -> session.find(Audit.class, 1L)) != null
+                    ? "fails"
+                    : session.find(Audit.class, 1L));
+        }
+
+        assertNoDifference("tenants");
+    }
+
+    @Test
+    void anEagerReferenceToABatchedClassHasItsSubclass() {
+        persist(Drill.class, "id", 1L);
+        write(session -> session.persist(create(Loan.class, "id", 1L, "tool", session.find(Drill.class, 1L))));
+        for (int i = 0; i < 2; i++) {
+            read(session -> Beans.get(session.find(Loan.class, 1L), field(Loan.class, "tool")) instanceof Drill);
+            write(session -> session.getSessionFactory().getCache().evict(Drill.class));
+        }
+
+        assertNoDifference("batched-subclass");
+    }
+
+    @Test
+    void aSubselectThatHasLostItsOwnerEmptiesNoCollection() {
+        persist(Flock.class, "id", 1L, "marks", new HashSet<>(Set.of("red")));
+        persist(Flock.class, "id", 2L, "marks", new HashSet<>(Set.of("blue")));
+        read(session -> {
+            List<Flock> flocks = session.createQuery("from Flock where name = 'a' order by id", Flock.class)
+                    .list();
+            session.createMutationQuery("update Flock set name = 'b' where id = 2")
+                    .executeUpdate();
+            return flocks.get(1);
+        });
+        read(session -> session.find(Flock.class, 2L));
+
+        assertNoDifference("batches");
+    }
+
+    @Test
+    @SuppressWarnings("unchecked")
+    void aBatchStoresNoQueuedElementOfANeighbour() {
+        persist(Flock.class, "id", 1L);
+        persist(Flock.class, "id", 2L);
+        persist(Sheep.class, "id", 1L);
+        read(session -> {
+            Field queue = field(Flock.class, "queue");
+            ((List<Sheep>) Beans.get(session.find(Flock.class, 2L), queue)).add(session.find(Sheep.class, 1L));
+            int size = ((List<?>) Beans.get(session.find(Flock.class, 1L), queue)).size();
+            session.clear();
+            return size;
+        });
+        read(session -> session.find(Flock.class, 2L));
+
+        assertNoDifference("batches");
+    }
+
+    @Test
+    void aCollectionLosesTheElementsThatASubqueryHides() {
+        persist(Stock.class, "id", 1L);
+        persist(Depot.class, "id", 1L);
+        write(session -> session.persist(
+                create(Warehouse.class, "id", 1L, "depots", new HashSet<>(Set.of(session.find(Depot.class, 1L))))));
+        read(session -> session.find(Warehouse.class, 1L));
+        write(session -> session.remove(session.find(Stock.class, 1L)));
+        read(session -> session.find(Warehouse.class, 1L));
+
+        assertNoDifference("second-mappings");
     }
 
     @Test

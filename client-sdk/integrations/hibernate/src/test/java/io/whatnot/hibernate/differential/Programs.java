@@ -11,6 +11,7 @@ import jakarta.persistence.EntityGraph;
 import jakarta.persistence.LockModeType;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import org.hibernate.annotations.Subselect;
 /** Makes the program of a seed: it fills the tables, uses them at random, and reads everything again. */
 final class Programs {
     private static final int VISITS = 32;
+    private static final int UNUSUAL_READS = 4;
 
     private final Random random;
     private final Family family;
@@ -77,6 +79,12 @@ final class Programs {
         }
         visits.add(visit(false, finds, End.COMMIT).on(0));
         visits.add(visit(false, finds, End.COMMIT).on(0));
+        for (Visit unusual : unusualReads()) {
+            // Each may plant something in an empty cache, and may not get what usual reads have stored.
+            Visit usual = visit(false, finds, End.COMMIT).on(0);
+            visits.addAll(
+                    List.of(outside("drop all entries", scope -> scope.side().dropEntries()), unusual, usual, unusual));
+        }
         for (int i = 0; i < VISITS; i++) {
             visits.add(
                     i % 4 == 0
@@ -87,6 +95,25 @@ final class Programs {
             visits.add(visit(false, List.of(read), End.ROLLBACK));
         }
         return visits;
+    }
+
+    private List<Visit> unusualReads() {
+        List<Visit> others =
+                new ArrayList<>(List.of(visit(true, List.of(find(type(), values.number(), 1)), End.COMMIT)));
+        for (Class<?> type : family.types()) {
+            Stream.concat(
+                            queries.otherLoads(type).stream(),
+                            Stream.of(findWithGraph(type, values.number()), find(type, values.number(), 2)))
+                    .forEach(read -> others.add(visit(false, afterFilter(List.of(read)), End.COMMIT)));
+        }
+        Collections.shuffle(others, random);
+        return Stream.concat(
+                        family.types().stream()
+                                .flatMap(type -> queries.partialFetches(type).stream())
+                                .map(read -> visit(false, List.of(read), End.COMMIT)),
+                        others.stream().limit(UNUSUAL_READS))
+                .map(visit -> visit.on(0))
+                .toList();
     }
 
     private static boolean isWritable(Class<?> type) {

@@ -60,6 +60,30 @@ final class Queries {
         return run(all(type), true, false, 1, null);
     }
 
+    /** Each fetches only some elements of a collection. */
+    List<Step> partialFetches(Class<?> type) {
+        return Beans.fields(type).stream()
+                .filter(field ->
+                        field.isAnnotationPresent(OneToMany.class) || field.isAnnotationPresent(ManyToMany.class))
+                .map(field ->
+                        "from " + type.getName() + " e join fetch e." + field.getName() + " x where x.name = :name")
+                .map(text -> run(hql(text, values.name(), type), false, false, 1, null))
+                .toList();
+    }
+
+    /** They return entities in other ways than a load by the id. */
+    List<Step> otherLoads(Class<?> type) {
+        Stream<Query> fetches = Beans.fields(type).stream()
+                .filter(field -> Beans.isEntity(field.getType()))
+                .map(field -> hql("from " + type.getName() + " e left join fetch e." + field.getName(), null, null));
+        Query disguised = nativeEntities(type, "'old' as name");
+        return Stream.concat(
+                        Stream.concat(fetches, Stream.of(all(type), disguised))
+                                .map(query -> run(query, false, false, 2, null)),
+                        Stream.of(run(disguised, false, true, 1, null)))
+                .toList();
+    }
+
     private static Query all(Class<?> type) {
         return hql("from " + type.getName() + " e", null, type);
     }

@@ -119,6 +119,12 @@ final class Side implements AutoCloseable {
         database.empty(tablesOf(family));
         if (cluster != null) {
             cluster.pass(Duration.ofSeconds(61)); // the marks of failed commits end
+        }
+        dropEntries();
+    }
+
+    void dropEntries() {
+        if (cluster != null) {
             instances.forEach(instance -> dropEntries(instance, key -> true));
         }
     }

@@ -59,6 +59,10 @@ final class Miss {
             discard(unknown.why());
             return false;
         }
+        if (scope != null && UnsavedChanges.mayExist()) {
+            discard(SpringReason.UNSAVED_CHANGES);
+            return false;
+        }
         return age == null || cache.core().isProven(age, lookup);
     }
 

@@ -22,6 +22,9 @@ public enum SpringReason implements Reason {
     OTHER_SPELLING(
             true,
             "its list of tables spells its name differently, and no annotation has that name, so other instances would not evict it. Put its exact name into the brackets of whatnot.cache.caches[NAME].tables"),
+    UNSAVED_CHANGES(
+            true,
+            "its session had changed entities that no transaction would save, or too many entities to check that. Detach an entity before you change it for display"),
     OTHER_SCOPE(false, "its future or Mono was completed in another transaction or session"),
     STARTING(false, "the cache's tables had not been looked up yet"),
     MISSING_TABLE(

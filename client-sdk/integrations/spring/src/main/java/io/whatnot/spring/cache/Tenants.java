@@ -21,6 +21,7 @@ public final class Tenants {
     private static final List<String> MIGRATING = List.of("org.flywaydb.", "liquibase.");
 
     private static final Object NONE = new Object();
+    private static final Object FAILED = new Object();
 
     /** A connection that is in use, with the tenant for which it was opened. */
     private static final class Use {
@@ -129,12 +130,12 @@ public final class Tenants {
         }
     }
 
-    /** If it fails, so would a load that depends on it. */
+    /** If it fails, so would a load that depends on it. So all such threads can share what they store. */
     private static Object ask(Supplier<@Nullable Object> source) {
         try {
             return Objects.requireNonNullElse(source.get(), NONE);
         } catch (RuntimeException noTenant) {
-            return NONE;
+            return FAILED;
         }
     }
 }

@@ -2,11 +2,14 @@ package io.whatnot.spring.tables;
 
 import io.whatnot.cache.internal.SecondLevelCache;
 import io.whatnot.cache.internal.UnknownOutcome;
+import io.whatnot.cache.internal.sql.SqlScan;
 import io.whatnot.spring.cache.Adapter;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionListener {
     /** The class of SQL states for a server that can't serve now. */
     private static final String REFUSED = "57000";
+
+    private static final int SHOWN_MAX = 100;
 
     private final TableCaches all;
     private final Connection connection;
@@ -63,7 +68,23 @@ final class ConnectionListener {
     }
 
     Effect effectOf(String sql, @Nullable SecondLevelCache sender) {
-        return all.effectOf(sql, sender, connection);
+        Effect effect = all.effectOf(sql, sender, connection);
+        if (effect.switchesContext()) {
+            String withoutValues = sql.strip().replaceFirst("(?s)[=,].*", " ...");
+            all.tenants.suspect("of the statement \""
+                    + withoutValues.substring(0, Math.min(withoutValues.length(), SHOWN_MAX)) + "\"");
+        }
+        return effect;
+    }
+
+    /** An updatable result set can change any table of its query, and no statement shows that. */
+    Effect effectOfUpdatable(String sql) {
+        Set<Effect.Group> groups = new HashSet<>();
+        for (String table : SqlScan.of(sql, word -> true, false).read()) {
+            groups.addAll(
+                    effectOf("merge into \"" + table + "\" using changes", null).groups());
+        }
+        return Effect.NONE.with(groups);
     }
 
     /**
@@ -75,9 +96,6 @@ final class ConnectionListener {
         hasEarlyWrites |= effect.isEarlyWrite();
         mayIgnoreAutoCommit |= effect.mayBegin();
         noteReads(effect, statement);
-        if (effect.switchesContext()) {
-            all.tenants.suspect("a statement has changed the schema, the role or a setting of its connection");
-        }
         boolean isAutoCommit = connection.getAutoCommit();
         if (!isAutoCommit || mayIgnoreAutoCommit) {
             if (beganNanos == null) {

@@ -5,7 +5,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,12 @@ final class ConnectionProxy implements InvocationHandler {
             case "createStatement", "prepareStatement", "prepareCall" -> {
                 Statement statement = (Statement) Objects.requireNonNull(pass(proxy, target, method, arguments));
                 String sql = first instanceof String text ? text : null;
-                yield proxyOf(method.getReturnType(), new StatementProxy(statement, sql, (Connection) proxy, listener));
+                boolean isUpdatable = arguments != null
+                        && arguments.length > 1
+                        && Arrays.asList(arguments).contains(ResultSet.CONCUR_UPDATABLE);
+                yield proxyOf(
+                        method.getReturnType(),
+                        new StatementProxy(statement, sql, isUpdatable, (Connection) proxy, listener));
             }
             case "commit", "setAutoCommit", "rollback", "close", "abort", "setSchema", "setCatalog" -> {
                 listener.before(method.getName(), first);

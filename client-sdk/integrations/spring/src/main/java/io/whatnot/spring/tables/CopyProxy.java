@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -66,7 +67,7 @@ final class CopyProxy implements InvocationHandler {
     }
 
     private @Nullable Object start(String sql, Method method, @Nullable Object[] arguments) throws Throwable {
-        boolean mayCommit = SqlTokens.wordsOf(sql).contains("stdin")
+        boolean mayCommit = !Collections.disjoint(SqlTokens.wordsOf(sql), Set.of("stdin", "returning"))
                 && listener.beforeStatement(listener.effectOf(sql, null), null);
         Object operation;
         try {

@@ -94,6 +94,9 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
         }
         Object result = call.proceed();
         if (result instanceof Connection connection && method.getReturnType() == Connection.class) {
+            if (method.getParameterCount() == 2) {
+                all.tenants.suspect("the application has chosen the user of a connection");
+            }
             all.lookUp.inDatabaseOf(original, connection);
             return listenTo(connection);
         }

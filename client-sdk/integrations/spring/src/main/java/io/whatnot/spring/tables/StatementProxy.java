@@ -15,6 +15,7 @@ final class StatementProxy implements InvocationHandler {
     private final @Nullable String prepared;
     private final Connection connection;
     private final ConnectionListener listener;
+    private final boolean isUpdatable;
     private final @Nullable SecondLevelCache sender;
 
     /** That of the texts in its batch. MySQL's prepared statements also take texts. */
@@ -24,7 +25,13 @@ final class StatementProxy implements InvocationHandler {
     private @Nullable Effect unfinishedWrite;
 
     /** @param connection the proxy that has made it */
-    StatementProxy(Statement target, @Nullable String prepared, Connection connection, ConnectionListener listener) {
+    StatementProxy(
+            Statement target,
+            @Nullable String prepared,
+            boolean isUpdatable,
+            Connection connection,
+            ConnectionListener listener) {
+        this.isUpdatable = isUpdatable;
         this.target = target;
         this.prepared = prepared;
         this.connection = connection;
@@ -72,7 +79,9 @@ final class StatementProxy implements InvocationHandler {
         String sql = arguments != null && arguments[0] instanceof String given ? given : prepared;
         boolean isBatch = method.getName().endsWith("Batch");
         Effect own = sql == null ? Effect.NONE : listener.effectOf(sql, sender);
-        Effect effect = isBatch ? own.and(batched) : own;
+        Effect effect = isBatch
+                ? own.and(batched)
+                : isUpdatable && sql != null ? own.and(listener.effectOfUpdatable(sql)) : own;
         boolean mayCommitWrite = listener.beforeStatement(effect, target) || unfinishedWrite != null;
         Object result;
         try {

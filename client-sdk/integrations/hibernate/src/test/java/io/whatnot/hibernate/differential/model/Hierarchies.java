@@ -7,6 +7,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Inheritance;
 import jakarta.persistence.InheritanceType;
+import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.SecondaryTable;
@@ -19,6 +20,7 @@ import org.hibernate.annotations.Fetch;
 import org.hibernate.annotations.FetchMode;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
+import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.Subselect;
 import org.hibernate.annotations.Synchronize;
 
@@ -149,7 +151,17 @@ public final class Hierarchies {
         @Formula("(select count(*) from Stock s where s.name = name)")
         @Derived
         Long stocked;
+
+        @OneToMany
+        @JoinColumn(name = "warehouse")
+        @NotStored
+        Set<Depot> depots = new HashSet<>();
     }
+
+    @Entity(name = "Depot")
+    @SQLRestriction("exists (select 1 from Stock s where s.name = 'a')")
+    @NotStored
+    public static class Depot extends Row {}
 
     @Entity(name = "Worker")
     @Inheritance(strategy = InheritanceType.JOINED)

@@ -265,6 +265,11 @@ public final class Plurals {
         @BatchSize(size = 3)
         Set<Sheep> sheep = new HashSet<>();
 
+        @OneToMany(mappedBy = "flock")
+        @OrderBy("id")
+        @BatchSize(size = 3)
+        List<Sheep> queue = new ArrayList<>();
+
         @ElementCollection
         @Fetch(FetchMode.SUBSELECT)
         Set<String> marks = new HashSet<>();

@@ -56,6 +56,14 @@ public final class Visibility {
         Set<Booking> bookings = new HashSet<>();
     }
 
+    /** All tenants share it, but it refers to the row of one. */
+    @Entity(name = "Audit")
+    @NotStored
+    public static class Audit extends Row {
+        @ManyToOne
+        Ledger ledger;
+    }
+
     @Entity(name = "Secret")
     @FilterDef(
             name = "own",
