@@ -22,7 +22,7 @@ export default {
         page('Guarantees', '/guarantees'), page('The rules', '/semantics'), page('Elastic clusters', '/elastic-rules'), page('Caching', '/cache-rules'), page('Hibernate', '/hibernate'), page('Artifacts', '/artifacts'), page('Limits', '/limits'),
         page('Errors', '/errors'), page('Protocol', '/protocol'), page('Glossary', '/glossary') ] },
       { text: 'Change Whatnot', items: [
-        page('Contributing', '/contributing'), page('Architecture', '/architecture'), page('Decisions', '/decisions'), page('Lost state', '/amnesia'), page('Tests', '/testing') ] },
+        page('Contributing', '/contributing'), page('Architecture', '/architecture'), page('Decisions', '/decisions'), page('Tests', '/testing') ] },
     ],
   },
 };

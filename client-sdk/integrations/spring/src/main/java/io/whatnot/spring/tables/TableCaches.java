@@ -133,10 +133,12 @@ public final class TableCaches {
                 cache.groupsOf(sql, connection).forEach(group -> groups.add(new Effect.Group(cache, group)));
             }
         }
-        boolean isOfPeers = !groups.isEmpty()
-                && sql.toLowerCase(Locale.ROOT).contains(tableOfPeers)
+        return groups.isEmpty() || isOfPeers(sql) ? Set.of() : groups;
+    }
+
+    private boolean isOfPeers(String sql) {
+        return sql.toLowerCase(Locale.ROOT).contains(tableOfPeers)
                 && !SqlScan.of(sql, word -> true, true).changesOf(tableOfPeers).isEmpty();
-        return isOfPeers ? Set.of() : groups;
     }
 
     Effect effectOf(String sql, @Nullable SecondLevelCache sender, Connection connection) {
@@ -146,6 +148,9 @@ public final class TableCaches {
             return effect.mayWrite() && !secondLevel.isEmpty()
                     ? effect.with(groupsOf(sql, sender, connection))
                     : effect;
+        }
+        if (isOfPeers(sql)) {
+            return Effect.NONE;
         }
         SqlScan scan = SqlScan.of(sql, word -> true, false);
         synchronized (this) {

@@ -1,5 +1,7 @@
 package io.whatnot.hibernate.internal.invalidation;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.time.Duration;
 import io.whatnot.cache.internal.sql.Change;
 import io.whatnot.cache.internal.sql.ForeignKey;
 import io.whatnot.cache.internal.sql.Schema;
@@ -37,16 +39,25 @@ final class Catalog {
     private final Map<String, List<ForeignKey>> referrers = new ConcurrentHashMap<>();
     private final Map<String, Set<String>> defaults = new ConcurrentHashMap<>();
 
+    private final AtomicLong readNanos = new AtomicLong(System.nanoTime());
+
     Catalog(Connection connection) throws SQLException {
         Schema schema = new Schema(connection);
         this.tables = schema.tables().stream()
                 .sorted(Comparator.comparing((Schema.Table table) -> !schema.isAtHome(table))
                         .thenComparing(Schema.Table::toString))
-                .collect(Collectors.groupingBy(Schema.Table::key));
+                .collect(Collectors.groupingBy(Schema.Table::key, Collectors.collectingAndThen(Collectors.toList(), all -> all.stream().limit(NAMESAKES_MAX).toList())));
         this.views = schema.views().stream()
                 .filter(view -> schema.isAtHome(view) || !tables.containsKey(view.key()))
                 .map(Schema.Table::key)
                 .collect(Collectors.toSet());
+    }
+
+    /** Tells one caller that it is too old. The others go on with it meanwhile, because a large catalog is slow to read. */
+    boolean claimRenewal(Duration ageMax) {
+        long read = readNanos.get();
+        long now = System.nanoTime();
+        return now - read > ageMax.toNanos() && readNanos.compareAndSet(read, now);
     }
 
     Set<String> tables() {
@@ -126,8 +137,6 @@ final class Catalog {
     }
 
     private List<Schema.Table> named(String name) {
-        return tables.getOrDefault(name, List.of()).stream()
-                .limit(NAMESAKES_MAX)
-                .toList();
+        return tables.getOrDefault(name, List.of());
     }
 }

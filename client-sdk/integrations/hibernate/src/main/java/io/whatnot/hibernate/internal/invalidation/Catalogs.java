@@ -22,7 +22,6 @@ final class Catalogs {
 
     private final Cache<String, Catalog> byUrl = Caffeine.newBuilder()
             .maximumSize(DATABASES_MAX)
-            .expireAfterWrite(AGE_MAX)
             .executor(Runnable::run)
             .build();
 
@@ -33,7 +32,7 @@ final class Catalogs {
         try {
             String url = String.valueOf(connection.getMetaData().getURL());
             Catalog catalog = byUrl.getIfPresent(url);
-            if (catalog == null) {
+            if (catalog == null || catalog.claimRenewal(AGE_MAX)) {
                 catalog = new Catalog(connection);
                 byUrl.put(url, catalog);
             }
