@@ -17,11 +17,22 @@ public sealed interface AdminCommand extends Command {
      * next request in the queue is granted. Fails with LEASE_LOST if there is no such lease or request.
      *
      * @param lease the lease or waiting request, in any session
+     * @param onlyWaiting whether it fails with CONDITION_FAILED if the request has been granted
      */
-    record Revoke(LeaseId lease) implements AdminCommand {
+    record Revoke(LeaseId lease, boolean onlyWaiting) implements AdminCommand {
         public Revoke {
             Rules.between("session", lease.session(), 1, Long.MAX_VALUE);
             Rules.between("lease", lease.sequence(), 1, Long.MAX_VALUE);
+        }
+
+        /** For a lease or a request. */
+        public Revoke(LeaseId lease) {
+            this(lease, false);
+        }
+
+        @Override
+        public int minLevel() {
+            return onlyWaiting ? FeatureLevel.FIFTEENTH : AdminCommand.super.minLevel();
         }
     }
 

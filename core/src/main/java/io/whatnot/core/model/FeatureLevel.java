@@ -69,6 +69,7 @@ public final class FeatureLevel {
      * A {@linkplain ElementCommand.RegisterUnique unique child} can be ephemeral, or have a ttl. The work of an entry is
      * bounded: deadlines, grants and recalls go on in the next entries, and {@link ClusterCommand.ResolveWaits} ends the
      * waits that need a long search. The writers of coherent caches have room in a full namespace. A deletion also ends temporary parents.
+     * {@link AdminCommand.Revoke} can spare a request that was granted.
      */
     public static final int FIFTEENTH = 15;
 

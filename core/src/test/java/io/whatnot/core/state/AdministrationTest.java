@@ -75,6 +75,21 @@ class AdministrationTest {
     }
 
     @Test
+    void cancellingARequestThatWasGrantedEndsNoLock() {
+        granted(ann.lock(Target.element("/a")));
+        LeaseId lease = ann.last();
+        queued(bob.lock(Target.element("/a")));
+        LeaseId request = bob.last();
+
+        refused(ErrorCode.CONDITION_FAILED, operator.send(new AdminCommand.Revoke(lease, true)));
+        done(operator.send(new AdminCommand.Revoke(request, true)));
+
+        assertThat(ann.holds(lease)).isTrue();
+        assertThat(bob.waitsWith(request)).isFalse();
+        assertThat(new AdminCommand.Revoke(lease, true).minLevel()).isEqualTo(FeatureLevel.FIFTEENTH);
+    }
+
+    @Test
     void whatIsNotThereIsNotRevoked() {
         refused(ErrorCode.LEASE_LOST, operator.revoke(new LeaseId(ann.session(), 7)));
     }

@@ -86,7 +86,9 @@ public final class Gatekeeper {
     public Identity check(String token) throws TokenException {
         State state = engine.lastKnownState();
         if (token.startsWith(ClusterTokens.PREFIX)) {
-            if (!state.access().isOn()) {
+            if (!state.access().isOn() && isRequired) {
+                throw new TokenException("this node has not caught up yet, so it can't check the token; try again", true);
+            } else if (!state.access().isOn()) {
                 throw new TokenException(
                         "access control is not enabled yet, and the token is from an earlier time; log in again");
             }

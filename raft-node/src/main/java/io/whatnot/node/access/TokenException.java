@@ -4,7 +4,19 @@ package io.whatnot.node.access;
 public final class TokenException extends Exception {
     private static final long serialVersionUID = 1;
 
+    private final boolean isPassing;
+
     TokenException(String message) {
+        this(message, false);
+    }
+
+    TokenException(String message, boolean isPassing) {
         super(message);
+        this.isPassing = isPassing;
+    }
+
+    /** Whether the same token may work later. */
+    public boolean isPassing() {
+        return isPassing;
     }
 }

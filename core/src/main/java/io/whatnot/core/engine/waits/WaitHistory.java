@@ -137,7 +137,7 @@ public final class WaitHistory {
         appliedEpochMillis = now;
         sinceEpochMillis = startsAnew ? now : sinceEpochMillis;
         timeOfDay.applied(after.timeMillis(), now);
-        recoveries.set(after.isRecovering(), now);
+        recoveries.set(after.isRecovering() && !startsAnew, now); // a replayed one may have ended long ago
     }
 
     /** Notes whether this node knows a leader. Without one, requests wait before they reach a queue. */

@@ -110,7 +110,11 @@ final class AdminCommands {
         State state = step.state;
         Lease lease = state.locks.lease(revoke.lease());
         WaitingRequest waiting = state.locks.waiting(revoke.lease());
-        if (lease != null) {
+        if (lease != null && revoke.onlyWaiting()) {
+            return new Refused(
+                    ErrorCode.CONDITION_FAILED,
+                    "request " + lease.id() + " no longer waits, so it was left alone; end its lock if you mean that");
+        } else if (lease != null) {
             Leases.endLeases(step, List.of(lease), Cause.ADMIN);
         } else if (waiting != null) {
             Refused revoked = new Refused(

@@ -57,6 +57,7 @@ final class Api {
                         routes.get(PREFIX + query.getJsonName(), (exchange, peer) -> read(exchange, peer, query)));
         routes.get(PREFIX + "watch", this::watch);
         new TreeRoutes(engine).addTo(routes);
+        new DetailRoutes(engine).addTo(routes);
         routes.post(
                 PREFIX + "revoke",
                 (exchange, peer) -> command(

@@ -102,6 +102,10 @@ final class Routes {
         try {
             route(exchange);
         } catch (TokenException e) {
+            if (e.isPassing()) {
+                exchange.refuse(HttpResponseStatus.SERVICE_UNAVAILABLE, V1.ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
+                return;
+            }
             InetAddress address = exchange.address();
             gatekeeper.refused(address == null ? "" : address.getHostAddress(), e);
             exchange.refuse(

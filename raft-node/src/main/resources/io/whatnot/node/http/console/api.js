@@ -29,12 +29,16 @@ const READ_MILLIS_MAX = 10_000;
 export const read = async (name, fields = {}) =>
   answer(await fetch(`/api/v1/${name}?${new URLSearchParams(fields)}`, { headers: headers(), signal: AbortSignal.timeout(READ_MILLIS_MAX) }));
 
+/** The node itself gives up after 10 s. */
+const SEND_MILLIS_MAX = 12_000;
+
 /** What changes something. */
 export const send = async (name, body) =>
   answer(await fetch(`/api/v1/${name}`, {
     method: 'POST',
     headers: { 'Content-Type': 'application/json', ...headers() },
     body: JSON.stringify(body),
+    signal: AbortSignal.timeout(SEND_MILLIS_MAX),
   }));
 
 export const login = async (user, password) => {
@@ -45,6 +49,8 @@ export const login = async (user, password) => {
 export const logout = () => {
   token = null;
   sessionStorage.removeItem('token');
+  localStorage.removeItem('namespace');
+  window.history.replaceState(null, '', '#/cluster');
 };
 
 /** All pages of an element's children, one after the other; ends early if `wanted` says no. `isFolder` marks those that have children. */
@@ -83,23 +89,40 @@ export async function* frames(fields, signal) {
 
 /**
  * Calls `tell` with each frame of a watch, until the function that this returns is called. When the watch ends, it calls `ended` with the reason,
- * and begins a new watch unless the reason is final.
+ * and begins a new watch unless the reason is final. A hidden page has no watch, because all tabs share six connections to a node.
  */
 export const watch = (fields, tell, ended) => {
   const stop = new AbortController();
+  let attempt = new AbortController();
+  document.addEventListener('visibilitychange', () => { if (document.hidden) attempt.abort(new Error('the page was hidden')); }, { signal: stop.signal });
   (async () => {
     while (!stop.signal.aborted) {
+      attempt = new AbortController();
       try {
-        for await (const frame of frames(fields, stop.signal)) tell(frame);
+        if (!document.hidden) for await (const frame of frames(fields, AbortSignal.any([stop.signal, attempt.signal]))) tell(frame);
       } catch (problem) {
         if (stop.signal.aborted) return;
-        ended(problem);
+        ended(attempt.signal.reason ?? problem);
         if (isFinal(problem)) return;
       }
-      await new Promise((resolve) => { setTimeout(resolve, 1000); });
+      await new Promise((resolve) => { setTimeout(resolve, document.hidden ? 200 : 1000); });
     }
   })();
   return () => stop.abort();
+};
+
+let lastTime = { time: 0, seen: 0 };
+
+/** The cluster's time moves only with its log. This goes on by the page's clock while an answer has the same time as the last. */
+export const runningTime = (time) => {
+  if (time !== lastTime.time) lastTime = { time, seen: performance.now() };
+  return time + performance.now() - lastTime.seen;
+};
+
+/** Finds a text in another, whatever their case. */
+export const indexOfText = (whole, part) => {
+  const found = new RegExp(part.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'), 'iu').exec(whole ?? '');
+  return found && [found.index, found.index + found[0].length];
 };
 
 /** The address of a view within the console. */

@@ -19,7 +19,12 @@ const OF_CLUSTER = ['cluster', 'sessions']; // the others show a namespace
 /** Where we are: #/VIEW/NAMESPACE/PATH, so that every place can be linked to. */
 const place = () => {
   const [, view, namespace = '', ...path] = window.location.hash.split('/');
-  return { view: VIEWS[view] ? view : 'cluster', namespace: decodeURIComponent(namespace), path: `/${path.map(decodeURIComponent).join('/')}` };
+  return { view: Object.hasOwn(VIEWS, view) ? view : 'cluster', namespace: decoded(namespace), path: `/${path.map(decoded).join('/')}` };
+};
+
+/** A typed address may have a bare percent sign. */
+const decoded = (part) => {
+  try { return decodeURIComponent(part); } catch { return part; }
 };
 
 const usePlace = () => {
@@ -92,9 +97,9 @@ const Login = ({ why, done }) => {
 
 /** Who is signed in, and the namespaces that this user may see, largest first. */
 const readAccount = async () => {
-  const [{ identity }, { namespaces: { namespaces = [] } }] = await Promise.all([read('whoAmI'), read('listNamespaces')]);
+  const [{ result: { identity }, rights }, { namespaces: { namespaces = [] } }] = await Promise.all([read('console/identity'), read('listNamespaces')]);
   const keyNamespaces = namespaces.filter(({ holdsKeys }) => holdsKeys).map(({ name }) => name);
-  return { identity, keyNamespaces, namespaces: namespaces.sort((a, b) => Number(b.elements ?? 0) - Number(a.elements ?? 0)).map(({ name }) => name) };
+  return { identity, rights, keyNamespaces, namespaces: namespaces.sort((a, b) => Number(b.elements ?? 0) - Number(a.elements ?? 0)).map(({ name }) => name) };
 };
 
 /** The namespace of the address; else the last one that this browser showed; else the largest. */
@@ -116,29 +121,38 @@ const NoNamespace = ({ isLimited }) => (isLimited
 
 /** Asks before something is done to others. */
 const Confirm = ({ ask, close }) => {
-  const dialog = useRef(null), [problem, setProblem] = useState('');
+  const dialog = useRef(null), isSending = useRef(false), [problem, setProblem] = useState(''), [busy, setBusy] = useState(false);
   useEffect(() => {
     setProblem('');
     if (ask) dialog.current.showModal(); else dialog.current.close();
   }, [ask]);
   const go = async () => {
+    if (isSending.current) return;
+    isSending.current = true;
+    setBusy(true);
+    setProblem('');
     try {
       await ask.action();
       close();
-    } catch (e) { setProblem(e.message); }
+    } catch (e) {
+      setProblem(e instanceof Refused ? e.message : `The node does not answer (${e.message}). The request may still take effect.`);
+    }
+    isSending.current = false;
+    setBusy(false);
   };
   return html`<dialog ref=${dialog} onClose=${close}>${ask && html`
     <h2>${ask.title}</h2><p>${ask.text}</p>
     ${problem && html`<p class="problem" role="alert">${problem}</p>`}
-    <div class="buttons"><button onClick=${close}>Close</button><button class="danger" onClick=${go}>${ask.button}</button></div>`}</dialog>`;
+    <div class="buttons"><button onClick=${close}>Close</button>
+      <button class="danger" disabled=${busy} onClick=${go}>${busy ? 'Waiting for the node …' : ask.button}</button></div>`}</dialog>`;
 };
 
 /** The pages of one user. */
 const Console = ({ changeUser }) => {
   const [ask, setAsk] = useState(null), now = usePlace(), cluster = useCluster();
   const status = cluster.nodes?.find((node) => !node.problem), left = recoveryLeft(cluster.nodes);
-  const account = usePoll(() => (status ? readAccount() : null), [!status, status?.namespaces], { millis: 10_000 });
-  const { identity, namespaces, keyNamespaces } = account.value ?? {}, namespace = useNamespace(now.namespace, namespaces);
+  const account = usePoll(() => (status ? readAccount() : null), [!status, status?.namespaces], { millis: 2000 });
+  const { identity, rights, namespaces, keyNamespaces } = account.value ?? {}, namespace = useNamespace(now.namespace, namespaces);
   const title = `${left ? `Recovering, ${timeLeft(left)} – ` : ''}${VIEWS[now.view][0]} – ${status?.cluster ?? 'Whatnot'}`;
   useEffect(() => { document.title = title; }, [title]);
   if (cluster.problem instanceof Refused && cluster.problem.code === 'UNAUTHENTICATED') return html`<${Login} why=${cluster.problem} done=${changeUser} />`;
@@ -161,7 +175,7 @@ const Console = ({ changeUser }) => {
       <${Problem} what="The cluster's status can't be read" problem=${cluster.problem} />
       <${Problem} what="Your rights and namespaces can't be read" problem=${cluster.problem ? null : account.problem} retry=${account.retry} />
       ${isOfCluster || (identity && namespace)
-        ? html`<${View} key=${isOfCluster ? now.view : `${now.view} ${namespace}`} ...${cluster} namespace=${namespace} holdsKeys=${keyNamespaces?.includes(namespace)} path=${now.path} identity=${identity} isLimited=${isLimited} confirm=${setAsk} />`
+        ? html`<${View} key=${isOfCluster ? now.view : `${now.view} ${namespace} ${isLimited ? rights : ''}`} ...${cluster} namespace=${namespace} holdsKeys=${keyNamespaces?.includes(namespace)} path=${now.path} identity=${identity} isLimited=${isLimited} confirm=${setAsk} />`
         : identity && html`<${NoNamespace} isLimited=${isLimited} />`}</main>
     <${Confirm} ask=${ask} close=${() => setAsk(null)} />`;
 };

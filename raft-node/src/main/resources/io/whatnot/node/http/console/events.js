@@ -1,5 +1,5 @@
 import { html, useEffect, useRef, useState } from './ui.js';
-import { count, textOf, watch } from './api.js';
+import { count, indexOfText, textOf, watch } from './api.js';
 import { timeOfDay } from './axis.js';
 import { readHistory } from './history.js';
 import { Problem } from './poll.js';
@@ -51,7 +51,7 @@ export const Events = ({ namespace, isLimited }) => {
     if (!now.delete(kind)) now.add(kind);
     setKinds(now);
   };
-  const shown = events.filter((event) => kinds.has(event.change.slice(7)) && (!text || event.path.includes(text) || event.actor?.name?.includes(text)));
+  const shown = events.filter((event) => kinds.has(event.change.slice(7)) && (!text || indexOfText(event.path, text) || indexOfText(event.actor?.name, text)));
   return html`<section class="card events">
     <header class="filters">
       <input type="search" placeholder="Path or client" aria-label="Path or client" value=${text} onInput=${(event) => setText(event.target.value)} />
@@ -62,6 +62,7 @@ export const Events = ({ namespace, isLimited }) => {
     <${Problem} what="New events can't be shown" problem=${problem} retry=${retry} />
     <${Problem} what="Earlier events can't be read" problem=${problem ? null : past.problem} />
     ${gap && html`<p class="warn">${gap}</p>`}
+    ${events.length >= KEPT && html`<p class="warn">The page keeps only the last ${count(KEPT)} events, so older ones are missing.</p>`}
     ${shown.length === 0 ? !problem && html`<p class="quiet">${events.length ? 'No matching events.' : none}</p>` : html`
     <div class="scroll"><table><thead><tr><th>Time</th><th>What</th><th>Path</th><th>By</th><th>Value</th></tr></thead>
       <tbody>${shown.slice(0, SHOWN).map((event) => html`<tr key=${`${event.revision} ${event.index ?? 0}`}>

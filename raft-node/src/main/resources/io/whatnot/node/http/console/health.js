@@ -6,6 +6,7 @@ import { Refused, duration } from './api.js';
  * @typedef {object} Status a node's StatusReply, or why there is none
  * @property {string} node
  * @property {string} [problem]
+ * @property {string} [role]
  * @property {{ here?: boolean }} [leader]
  * @property {string} [recoveryLeftMillis]
  */
@@ -36,6 +37,8 @@ const summary = (nodes, problem) => {
   if (!leader) return ['bad', 'No node leads'];
   if (recoveryLeft(nodes)) return ['bad', 'Recovering'];
   if (silent) return ['warn', `${silent} of ${nodes.length} nodes silent`];
+  const unready = nodes.find(({ role = '' }) => !['leader', 'follower', 'learner'].includes(role));
+  if (unready) return ['warn', `${unready.node} is ${unready.role}`];
   return ['good', `${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}, ${leader.node} leads`];
 };
 

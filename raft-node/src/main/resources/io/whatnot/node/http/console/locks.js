@@ -1,15 +1,16 @@
 import { html, useState } from './ui.js';
-import { count, duration, link, read, send } from './api.js';
+import { Refused, count, duration, link, read, runningTime, send } from './api.js';
 import { Caching } from './caching.js';
 import { Graph } from './graph.js';
 import { Problem, usePoll } from './poll.js';
-import { arranged, clientName, filtered, groupBy, id, numbered, who } from './queues.js';
+import { arranged, clientName, filtered, groupBy, id, numbered, pathsOf, who } from './queues.js';
 import { Session } from './sessions.js';
 
 /** What is held and waited for at a path, or also below it, asked for each second. */
 export const useLocks = (namespace, path, scope, paused = false) => usePoll(async () => {
-  const { locks: { held = [], waiting = [], more = false, time = 0 } } = await read('listLocks', { namespace, path, scope });
-  return { held, waiting: numbered(waiting), more, time: Number(time) };
+  const { result: { locks: { held = [], waiting = [], more = false, time = 0 } }, details } = await read('console/locks', { namespace, path, scope });
+  const whole = (lock) => ({ ...lock, ...details[id(lock)], ...(lock.target.slots && { targets: [] }) });
+  return { held: held.map(whole), waiting: numbered(waiting.map((each) => ({ ...each, request: whole(each.request) }))), more, time: runningTime(Number(time)) };
 }, [namespace, path], { paused });
 
 const slots = (number) => `${count(number)} ${Number(number) === 1 ? 'slot' : 'slots'}`;
@@ -24,12 +25,26 @@ export const lockKind = ({ target }) => {
 
 const age = (lock, time) => duration(time - Number(lock.since ?? 0));
 
-const revoke = (lock, confirm) => confirm({
+/** The request may have been granted since the operator saw it. Below feature level 15 the cluster can't check that, so the page does. */
+const cancel = async (request, namespace) => {
+  const { session, sequence, target: { path } } = request;
+  try {
+    await send('revoke', { session, sequence, onlyWaiting: true });
+  } catch (problem) {
+    if (problem.code !== 'UNSUPPORTED') throw problem;
+    const { locks: { waiting = [] } } = await read('listLocks', { namespace, path, scope: 'scope_element', consistency: 'linearizable' });
+    if (!waiting.some((each) => id(each.request) === id(request))) throw new Refused(0, { message: 'The request no longer waits, so it was left alone.' });
+    await send('revoke', { session, sequence });
+  }
+};
+
+/** Nothing for a user who would be refused. */
+const Revoke = ({ lock, namespace, confirm }) => lock.mayEnd && html`<button class="quiet" onClick=${() => confirm({
   title: lock.waiting ? 'Cancel this request?' : 'End this lock?',
-  text: `${who(lock)} ${lock.waiting ? 'waits for' : 'holds'} ${lock.target.path}${lock.label ? ` (“${lock.label}”)` : ''}. The client is notified${lock.waiting ? '' : ', and the next request in the queue gets the lock'}.`,
+  text: `${who(lock)} ${lock.waiting ? 'waits for' : 'holds'} ${pathsOf(lock).join(', ')}${lock.label ? ` (“${lock.label}”)` : ''}. The client is notified${lock.waiting ? '' : ', and waiting requests go on unless another holder blocks them'}.`,
   button: lock.waiting ? 'Cancel the request' : 'End the lock',
-  action: () => send('revoke', { session: lock.session, sequence: lock.sequence }),
-});
+  action: () => (lock.waiting ? cancel(lock, namespace) : send('revoke', { session: lock.session, sequence: lock.sequence })),
+})}>${lock.waiting ? 'Cancel' : 'End'}</button>`;
 
 const because = (blockers, isLimited) => {
   if (blockers.length === 0) return isLimited ? 'of a lock or request that you may not read, or of a recovery' : 'other requests are first, or the cluster is recovering';
@@ -47,13 +62,13 @@ const Folded = ({ items, most, show, what }) => {
 };
 
 /** The requests for one path, in their order. */
-const Queue = ({ queue: { path, waiting }, time, confirm, isLimited }) => html`<section class="queue">
+const Queue = ({ queue: { path, waiting }, namespace, time, confirm, isLimited }) => html`<section class="queue">
   <h3><span class="path">${path}</span> <span class="quiet">${count(waiting.length)} waiting</span></h3>
   <${Folded} items=${waiting} most=${3} what="requests" show=${({ request, place, blockers = [] }) => html`<div class="request" key=${id(request)}>
     <span class="position" title=${`Place ${place} in the queue for ${path}`}>${place}</span>
     <div><strong>${who(request)}</strong> has waited for ${age(request, time)}${request.label && html` <span class="tag">${request.label}</span>`}
       <small>because ${because(blockers, isLimited)}</small></div>
-    <button class="quiet" onClick=${() => revoke(request, confirm)}>Cancel</button>
+    <${Revoke} lock=${request} namespace=${namespace} confirm=${confirm} />
   </div>`} /></section>`;
 
 const Queues = ({ queues, ...rest }) => html`<${Folded} items=${queues} most=${3} what="queues"
@@ -62,13 +77,14 @@ const Queues = ({ queues, ...rest }) => html`<${Folded} items=${queues} most=${3
 const Held = ({ lock, queues = [], namespace, time, confirm, ...rest }) => html`<article class="held">
   <header><span class=${`lock ${lockKind(lock).className}`} title=${lockKind(lock).title}>${lockKind(lock).sign}</span>
     <a href=${link('tree', namespace, lock.target.path)}><strong class="path">${lock.target.path}</strong></a>
+    ${pathsOf(lock).length > 1 && html`<span class="tag" title=${pathsOf(lock).join(', ')}>and ${count(pathsOf(lock).length - 1)} more</span>`}
     <span>${who(lock)}</span>
     <span class="quiet" title=${lock.remaining ? `ends in ${duration(Number(lock.remaining))} unless the client extends it` : ''}>for ${age(lock, time)}</span>
     ${lock.target.slots && html`<span class="tag">${slots(lock.target.slots)}</span>`}
     <${Caching} lock=${lock} />
     ${lock.label && html`<span class="tag">${lock.label}</span>`}
-    <button class="quiet" onClick=${() => revoke(lock, confirm)}>End</button></header>
-  <${Queues} queues=${queues} time=${time} confirm=${confirm} ...${rest} />
+    <${Revoke} lock=${lock} namespace=${namespace} confirm=${confirm} /></header>
+  <${Queues} queues=${queues} namespace=${namespace} time=${time} confirm=${confirm} ...${rest} />
 </article>`;
 
 /** Each lock with its queues, longest first. Each request is listed once. */
@@ -113,12 +129,12 @@ const Pools = ({ locks, ...rest }) => {
     ${pools.length > POOLS_MAX && html`<p class="quiet">and ${count(pools.length - POOLS_MAX)} more</p>`}</div>`;
 };
 
-const Clients = ({ locks, confirm }) => {
+const Clients = ({ locks, isLimited, confirm }) => {
   const [session, setSession] = useState(null);
   const sessions = new Map([...locks.held, ...locks.waiting.map(({ request }) => request)].map((lock) => [lock.session, clientName(lock)]));
   return html`<div class="card"><h2>Sessions</h2>
     <ul class="sessions">${[...sessions].map(([each, name]) => html`<li key=${each}><button class="quiet" aria-pressed=${each === session} onClick=${() => setSession(each === session ? null : each)}>${name}</button></li>`)}</ul>
-    ${session && html`<${Session} key=${session} session=${session} confirm=${confirm} />`}</div>`;
+    ${session && html`<${Session} key=${session} session=${session} isLimited=${isLimited} confirm=${confirm} />`}</div>`;
 };
 
 const Overview = ({ locks, paused, ...rest }) => {
@@ -129,7 +145,7 @@ const Overview = ({ locks, paused, ...rest }) => {
       ${plain.held.length + plain.waiting.length > 0 && html`<div class="card"><h2>Locks and their queues</h2><${HeldList} locks=${plain} ...${rest} /></div>`}
       <${Pools} locks=${locks} paused=${paused} ...${rest} />
     </div>
-    <div class="stack"><${Graph} waiting=${locks.waiting} time=${rest.time} /><${Clients} locks=${locks} confirm=${rest.confirm} /></div>
+    <div class="stack"><${Graph} waiting=${locks.waiting} time=${rest.time} /><${Clients} locks=${locks} isLimited=${rest.isLimited} confirm=${rest.confirm} /></div>
   </section>`;
 };
 
@@ -142,10 +158,11 @@ const LocksAt = ({ namespace, path, confirm, isLimited }) => {
     : html`<div class="empty"><h2>Nothing ${isLimited ? 'that you may read ' : ''}is locked in ${namespace}${path === '/' ? '' : ` at ${path}`}</h2>
       <p>Earlier waits are in the <a href=${link('timeline', namespace, path)}>timeline</a>.</p></div>`);
   return html`<header class="filters toolbar">
-      <input type="search" placeholder="Path, client or label" aria-label="Path, client or label" value=${text} onInput=${(event) => setText(event.target.value)} />
+      <input type="search" placeholder="Path, client or label" aria-label="Path, client or label" value=${text} onInput=${(event) => setText(event.target.value)}
+        onKeyDown=${(event) => { if (event.key === 'Enter' && text.startsWith('/')) window.location.hash = link('locks', namespace, text.replace(/(.)\/+$/, '$1')); }} />
       <div>${all && html`<strong>${part('held')}, ${part('waiting')}</strong>`}
         ${path !== '/' && html`<span>at <span class="path">${path}</span> · <a href=${link('locks', namespace)}>show all</a></span>`}
-        ${all?.more && html`<span class="warn">There are more. Choose a path in Tree to see its locks.</span>`}
+        ${all?.more && html`<span class="warn">There are more. Type a path and press Enter to see its locks.</span>`}
         ${paused && html`<span class="tag warn">paused</span>`}</div>
       <button onClick=${() => setPaused(!paused)}>${paused ? 'Continue' : 'Pause'}</button>
     </header>

@@ -5,7 +5,9 @@
  * @typedef {object} Lock a lease or a waiting request; the protocol's Blocker
  * @property {string} session
  * @property {string} sequence
- * @property {Target} target
+ * @property {Target} target the first one that the list has found
+ * @property {Target[]} [targets] all that the user may read; a blocker has none
+ * @property {boolean} [mayEnd]
  * @property {boolean} [waiting]
  * @property {{ name?: string, user?: string }} [holder]
  * @property {string} [owner]
@@ -35,6 +37,12 @@ export const clientName = ({ holder, session }) => holder?.name || `session ${se
 
 /** @param {Pick<Lock, 'holder' | 'session' | 'owner' | 'caching'>} lock the owner of a cached lease only repeats its id */
 export const who = (lock) => `${clientName(lock)}${lock.owner && !lock.caching ? `, ${lock.owner}` : ''}`;
+
+/** @param {Lock} lock */
+export const targetsOf = ({ target, targets }) => (targets?.length ? targets : [target]);
+
+/** @param {Lock} lock */
+export const pathsOf = (lock) => targetsOf(lock).map(({ path }) => path);
 
 /** @param {Lock} lock */
 const ownerOf = ({ session, owner = '' }) => `${session} ${owner}`;
@@ -83,7 +91,8 @@ export const queuesOf = (waiting) => [...groupBy(waiting, ({ request }) => lineO
   .sort((a, b) => b.waiting.length - a.waiting.length || (a.path < b.path ? -1 : 1));
 
 /**
- * Keeps the requests that contain a text or wait for a lock that does, and the locks that contain it or block those requests.
+ * Keeps the requests that contain a text or wait for a lock that does, and the locks that contain it. It also keeps all that blocks those
+ * requests, directly or through other requests.
  *
  * @param {Locks} locks
  * @param {string} text
@@ -93,10 +102,17 @@ export const filtered = (locks, text) => {
   const wanted = text.trim().toLowerCase();
   if (!wanted) return locks;
   /** @param {Lock} lock */
-  const matches = (lock) => [lock.target.path, who(lock), lock.label, lock.holder?.user].some((part) => part?.toLowerCase().includes(wanted));
-  const waiting = locks.waiting.filter(({ request, blockers = [] }) => matches(request) || blockers.some((each) => !each.waiting && matches(each)));
-  const blocking = new Set(waiting.flatMap(({ blockers = [] }) => blockers.map(id)));
-  return { held: locks.held.filter((lock) => matches(lock) || blocking.has(id(lock))), waiting };
+  const matches = (lock) => [...pathsOf(lock), who(lock), lock.label, lock.holder?.user].some((part) => part?.toLowerCase().includes(wanted));
+  const kept = new Set(locks.held.filter(matches).map(id));
+  const found = locks.waiting.filter(({ request, blockers = [] }) => matches(request) || blockers.some((each) => !each.waiting && (matches(each) || kept.has(id(each)))));
+  const requests = new Map(locks.waiting.map((each) => [id(each.request), each])), ahead = new Set(found);
+  for (const { request, blockers = [] } of ahead) { // it also visits those that it adds
+    kept.add(id(request));
+    const holders = blockers.filter((each) => !each.waiting), first = holders.length ? undefined : blockers.map((each) => requests.get(id(each))).find(Boolean);
+    holders.forEach((each) => kept.add(id(each)));
+    if (first) ahead.add(first);
+  }
+  return { held: locks.held.filter((lock) => kept.has(id(lock))), waiting: locks.waiting.filter(({ request }) => kept.has(id(request))) };
 };
 
 /**

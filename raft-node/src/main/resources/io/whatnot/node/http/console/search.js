@@ -1,6 +1,7 @@
 // The search of the tree. The node searches in bounded steps.
 import { html, useEffect, useState } from './ui.js';
-import { count, read } from './api.js';
+import { count, indexOfText, read } from './api.js';
+import { timeOfDay } from './axis.js';
 import { Problem } from './poll.js';
 
 const TYPING_MILLIS = 300;
@@ -14,7 +15,7 @@ const MATCHES = 200, STEPS = 20;
 
 /** @param {{ whole: string, part: string }} props */
 const Marked = ({ whole, part }) => {
-  const at = whole.toLowerCase().indexOf(part.toLowerCase()), end = at + part.length;
+  const [at, end] = indexOfText(whole, part) ?? [-1, -1];
   return at < 0 ? whole : html`${whole.slice(0, at)}<mark>${whole.slice(at, end)}</mark>${whole.slice(end)}`;
 };
 
@@ -26,7 +27,7 @@ const Marked = ({ whole, part }) => {
 export const Matches = ({ namespace, text, selected, select }) => {
   const [found, setFound] = useState(/** @type {Found} */ ({ matches: [], searched: 0 }));
   const [problem, setProblem] = useState(/** @type {Error | null} */ (null));
-  const [busy, setBusy] = useState(true), [round, setRound] = useState(0);
+  const [began] = useState(Date.now), [busy, setBusy] = useState(true), [round, setRound] = useState(0);
   useEffect(() => {
     let stopped = false;
     const search = async () => {
@@ -47,7 +48,7 @@ export const Matches = ({ namespace, text, selected, select }) => {
     return () => { stopped = true; clearTimeout(timer); };
   }, [round]);
   const further = () => setRound(round + 1);
-  const summary = `${count(found.matches.length)} found in ${found.next ? 'the first' : 'all'} ${count(found.searched)} elements`;
+  const summary = `${count(found.matches.length)} found in ${found.next ? 'the first' : 'all'} ${count(found.searched)} elements, as they were at ${timeOfDay(began)}`;
   return html`<div class="rows matches">
       <${Problem} what="The search failed" problem=${problem} retry=${further} />
       ${found.matches.map(({ path, excerpt }) => html`<button key=${path} aria-pressed=${path === selected} onClick=${() => select(path)}>

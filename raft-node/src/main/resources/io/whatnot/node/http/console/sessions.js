@@ -34,7 +34,7 @@ const useSessions = () => {
 };
 
 /** What one session holds and waits for, and how to end it. */
-export const Session = ({ session, confirm }) => {
+export const Session = ({ session, isLimited, confirm }) => {
   const [trace, setTrace] = useState(null), [problem, setProblem] = useState(null);
   useEffect(() => {
     let stopped = false;
@@ -69,7 +69,7 @@ export const Session = ({ session, confirm }) => {
     <ul class="plain">${(trace.requests ?? []).map(({ namespace, targets = [], request, position }) => html`
       <li key=${request.sequence}>${request.waiting ? `waits at position ${position} for` : 'holds'} ${targets.map((target) => target.path).join(', ')} in ${namespace} <${Caching} lock=${request} /></li>`)}</ul>
     ${trace.more && html`<p class="quiet">and more: <code>whatnot session ${session}</code></p>`}
-    <button class="danger" onClick=${end}>End the session</button>`;
+    ${!isLimited && html`<button class="danger" onClick=${end}>End the session</button>`}`;
 };
 
 const matches = ({ session: { session, name = '', user = '' } }, text) =>
@@ -97,7 +97,7 @@ export const Sessions = ({ namespace, path, isLimited, confirm }) => {
     </div>
     <aside class="card details">${selected
       ? html`<h2>${chosen?.session.name || `session ${selected}`}</h2>
-        ${chosen || more ? html`<${Session} key=${selected} session=${selected} confirm=${confirm} />` : html`<p class="quiet">${isLimited ? 'It has ended, or belongs to another user.' : 'It has ended.'}</p>`}`
+        ${chosen || more ? html`<${Session} key=${selected} session=${selected} isLimited=${isLimited} confirm=${confirm} />` : html`<p class="quiet">${isLimited ? 'It has ended, or belongs to another user.' : 'It has ended.'}</p>`}`
       : html`<p class="quiet">Choose a session to see what it holds and waits for.</p>`}</aside>
   </section>`;
 };

@@ -74,19 +74,19 @@ const Blocking = ({ blocker, span }) => {
   </div>`;
 };
 
-/** @param {{ wait: Wait, span: Span, open: boolean, toggle: () => void, zoom: (span: Span) => void, namespace: string }} props */
-const Row = ({ wait, span, open, toggle, zoom, namespace }) => {
+/** @param {{ wait: Wait, recorded: number, span: Span, open: boolean, toggle: () => void, zoom: (span: Span) => void, namespace: string }} props */
+const Row = ({ wait, recorded, span, open, toggle, zoom, namespace }) => {
   const since = Number(wait.since), waited = Number(wait.waited ?? 0), { blockers = [], targets } = wait;
   const [outcome, kind] = OUTCOMES[wait.outcome ?? 'WAIT_ONGOING'] ?? ['ended', 'left'];
   const [main] = blockers.toSorted((a, b) => Number(a.waiting ?? 0) - Number(b.waiting ?? 0) || Number(b.blocked ?? 0) - Number(a.blocked ?? 0));
-  const others = blockers.length - 1 + Number(wait.moreBlockers ?? 0), margin = Math.max(2000, waited / 4);
+  const others = new Set(blockers.map(id)).size - 1 + Number(wait.moreBlockers ?? 0), margin = Math.max(2000, waited / 4);
   return html`<li class=${open ? 'wait open' : 'wait'}>
     <button class="lane" aria-expanded=${open} onClick=${toggle}>
       <div><strong>${who({ ...wait, holder: wait.client })}</strong>
         <small><${Place} target=${targets[0]} />${targets.length > 1 && ` and ${targets.length - 1} more`}${wait.label && ` “${wait.label}”`}</small></div>
       <div><div class="track"><span class=${`bar ${kind}`} style=${placed(since, since + waited, span)} /></div>
         <small>${timeOfDay(since)}${main && html`, behind ${who(main)}, which ${main.waiting ? 'was ahead for' : 'held'} <${Place} target=${main.target} />${others > 0 && `, and ${count(others)} more`}`}</small></div>
-      <div class="number"><strong>${exactly(waited)}</strong><small class=${kind}>${outcome}</small></div>
+      <div class="number"><strong>${since < recorded ? 'at least ' : ''}${exactly(waited)}</strong><small class=${kind}>${outcome}</small></div>
     </button>
     ${open && html`
       ${blockers.map((blocker) => html`<${Blocking} key=${`${id(blocker)} ${blocker.waiting} ${blocker.from}`} blocker=${blocker} span=${span} />`)}
@@ -108,8 +108,8 @@ const Gaps = ({ history: { waits = [], matched = '0', since = '0', dropped = [] 
   ${Number(since) > from && `This node's history begins at ${timeOfDay(Number(since))}. `}
   ${dropped.length > 0 && `For lack of room, the node has dropped some waits of up to ${exactly(Math.max(...dropped.map(({ longest = 0 }) => Number(longest))))}.`}</p>`;
 
-/** @param {{ waits: Wait[], periods: Period[], span: Span, zoom: (span: Span) => void, namespace: string }} props */
-const Lanes = ({ waits, periods, span, zoom, namespace }) => {
+/** @param {{ waits: Wait[], recorded: number, periods: Period[], span: Span, zoom: (span: Span) => void, namespace: string }} props */
+const Lanes = ({ waits, recorded, periods, span, zoom, namespace }) => {
   const [open, setOpen] = useState('');
   const most = window.innerWidth < 1000 ? 4 : 8;
   return html`<div class="lanes">
@@ -120,7 +120,7 @@ const Lanes = ({ waits, periods, span, zoom, namespace }) => {
         <span key=${`${kind} ${from}`} class="period" style=${placed(Number(from), Number(until), span)}>${PERIODS[kind]}</span>`)}</div></div>
     <ol>${waits.map((wait) => {
       const key = `${id(wait)} ${wait.since}`;
-      return html`<${Row} key=${key} wait=${wait} span=${span} zoom=${zoom} namespace=${namespace} open=${key === open} toggle=${() => setOpen(key === open ? '' : key)} />`;
+      return html`<${Row} key=${key} wait=${wait} recorded=${recorded} span=${span} zoom=${zoom} namespace=${namespace} open=${key === open} toggle=${() => setOpen(key === open ? '' : key)} />`;
     })}</ol>
   </div>`;
 };
@@ -185,7 +185,7 @@ export const Timeline = ({ namespace, path }) => {
     ${!value && !problem && html`<p class="quiet">Asking the node …</p>`}
     ${value && html`<${Gaps} history=${value.history} from=${value.from} />
       ${waits.length > 0
-        ? html`<${Lanes} waits=${waits} periods=${value.history.periods ?? []} span=${span} zoom=${zoom} namespace=${namespace} />`
+        ? html`<${Lanes} waits=${waits} recorded=${Number(value.history.since ?? 0)} periods=${value.history.periods ?? []} span=${span} zoom=${zoom} namespace=${namespace} />`
         : html`<div class="empty"><h2>No waits to show at ${path}</h2><p>from ${timeOfDay(value.from)} to ${timeOfDay(value.until || now)}</p></div>`}`}
   </section>`;
 };

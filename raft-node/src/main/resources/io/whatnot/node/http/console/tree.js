@@ -1,8 +1,9 @@
 import { html, useEffect, useMemo, useReducer, useRef, useState } from './ui.js';
-import { ancestorsOf, count, duration, isFinal, link, pages, parentOf, read, size, textOf, watch } from './api.js';
+import { ancestorsOf, count, duration, isFinal, link, pages, parentOf, read, runningTime, size, textOf, watch } from './api.js';
 import { ImpliedParents } from './keys.js';
 import { LockList, lockKind, useLocks } from './locks.js';
 import { Problem, usePoll } from './poll.js';
+import { clientName, groupBy, targetsOf } from './queues.js';
 import { Matches } from './search.js';
 
 const ROW = 28; // pixels, as in console.css
@@ -38,12 +39,17 @@ class Elements {
     if (siblings[at] === path) siblings.splice(at, 1);
   }
 
-  /** Those that are shown, from the top down, with their depth. */
-  rows() {
+  /**
+   * Those that are shown, from the top down, with their depth. `locked` has the paths of locks and their ancestors, by their parents. One that
+   * is no element has nothing to read, so it is always open.
+   */
+  rows(locked) {
     const rows = [];
     const add = (path, depth) => {
       rows.push([path, depth]);
-      for (const child of this.children.get(path) ?? []) add(child, depth + 1);
+      if ((path === '/' || this.elements.has(path)) && !this.children.has(path)) return;
+      const own = this.children.get(path) ?? [], others = [...locked.get(path) ?? []].filter((child) => !this.elements.has(child));
+      for (const child of others.length ? [...own, ...others].sort() : own) add(child, depth + 1);
     };
     add('/', 0);
     return rows;
@@ -141,17 +147,27 @@ const startsOf = ({ readable = [] }, namespace) => readable
   .filter(({ namespaces = '' }) => (namespaces.endsWith('*') ? namespace.startsWith(namespaces.slice(0, -1)) : namespaces === namespace))
   .map(({ path }) => path).sort();
 
-/** By path: how many locks are held below it, and how many requests wait there. */
-const countBelow = ({ held, waiting }) => {
-  const counts = new Map();
-  const add = (lock, kind) => ancestorsOf(lock.target.path).forEach((above) => {
-    if (!counts.has(above)) counts.set(above, { held: 0, waiting: 0 });
-    counts.get(above)[kind]++;
+/** Each lease and request once for each of its targets. */
+const byTarget = (locks) => locks.flatMap((lock) => targetsOf(lock).map((target) => ({ ...lock, target })));
+
+/** By path: its holders and requests, how many of them are below it, and which of its children lead to some. */
+const marksOf = (locks) => {
+  const held = byTarget(locks.held), waiting = byTarget(locks.waiting.map(({ request }) => request)), below = new Map(), ways = new Map();
+  const add = ({ target: { path } }, kind) => ancestorsOf(path).forEach((above, depth, all) => {
+    if (!below.has(above)) below.set(above, { held: 0, waiting: 0 });
+    below.get(above)[kind]++;
+    ways.set(above, (ways.get(above) ?? new Set()).add(all[depth + 1] ?? path));
   });
   held.forEach((lock) => add(lock, 'held'));
-  waiting.forEach(({ request }) => add(request, 'waiting'));
-  return counts;
+  waiting.forEach((request) => add(request, 'waiting'));
+  const pathOf = ({ target }) => target.path;
+  return { held: groupBy(held, pathOf), waiting: groupBy(waiting, pathOf), below, ways, prefixes: held.filter(({ target }) => target.scope === 'SCOPE_PREFIX') };
 };
+
+const NAMES_SHOWN = 3;
+
+const Holders = ({ locks }) => html`<span class=${`lock ${lockKind(locks[0]).className}`} title=${`${lockKind(locks[0]).title}: ${locks.map(clientName).join(', ')}`}>
+  ${lockKind(locks[0]).sign} ${locks.slice(0, NAMES_SHOWN).map(clientName).join(', ')}${locks.length > NAMES_SHOWN ? ` and ${count(locks.length - NAMES_SHOWN)} more` : ''}</span>`;
 
 const Below = ({ held, waiting }) => html`<span class="lock below" title="Locks and waiting requests below this element">
   ○ ${[held && `${count(held)} held`, waiting && `${count(waiting)} waiting`].filter(Boolean).join(', ')} below</span>`;
@@ -163,23 +179,22 @@ const preview = (value) => {
   return text === null ? size(atob(value.bytes).length) : text.slice(0, TEXT_MAX).replace(/\s+/g, ' ');
 };
 
-const Row = ({ path, depth, element, open, isLeaf, lock, below, covered, selected, onSelect, onToggle }) => {
+const Row = ({ path, depth, element, open, isLeaf, holders, requests, below, covered, selected, onSelect, onToggle }) => {
   const fresh = element?.at > Date.now() - 1500;
   return html`<div class=${`row ${selected ? 'selected' : ''} ${covered ? 'covered' : ''} ${fresh ? 'fresh' : ''}`} role="treeitem" aria-level=${depth + 1}
       aria-expanded=${isLeaf ? null : open} aria-selected=${selected} style=${{ paddingLeft: `${depth * 18 + 6}px` }} onClick=${onSelect} onDblClick=${onToggle}>
     ${isLeaf ? html`<span class="twist"></span>` : html`
       <button class="twist" tabindex="-1" aria-hidden="true" onClick=${(event) => { event.stopPropagation(); onToggle(); }}>${open ? '▾' : '▸'}</button>`}
-    <span class="path">${nameOf(path)}</span>
-    ${lock && html`<span class=${`lock ${lockKind(lock).className}`} title=${lockKind(lock).title}>${lockKind(lock).sign} ${lock.holder?.name}</span>`}
-    ${below && (!open || isLeaf) && html`<${Below} ...${below} />`}
+    <span class=${`path ${element || path === '/' ? '' : 'quiet'}`} title=${element || path === '/' ? path : `${path} is not registered`}>${nameOf(path)}</span>
+    ${holders && html`<${Holders} locks=${holders} />`}
+    ${requests && html`<span class="lock below">${count(requests.length)} waiting</span>`}
+    ${below && !open && !isLeaf && html`<${Below} ...${below} />`}
     <span class="value">${preview(element?.value)}</span>
   </div>`;
 };
 
-const Value = ({ found, holdsKeys }) => {
-  const text = textOf(found.value);
-  let shown = text;
-  try { if (/^\s*[[{]/.test(text)) shown = JSON.stringify(JSON.parse(text), null, 2); } catch { /* it only looked like JSON */ }
+const Value = ({ found, left, holdsKeys }) => {
+  const shown = textOf(found.value);
   return found.path ? html`
       ${found.value?.bytes && html`<pre>${shown ?? `${size(atob(found.value.bytes).length)} of binary data:\n${[...atob(found.value.bytes)].slice(0, 64).map((c) => c.charCodeAt(0).toString(16).padStart(2, '0')).join(' ')}`}</pre>`}
       <dl>
@@ -187,18 +202,22 @@ const Value = ({ found, holdsKeys }) => {
         ${!holdsKeys && html`<dt>Last changed by</dt><dd>${found.actor?.name ?? '–'}</dd>`}
         <dt>Revision</dt><dd>${found.modRevision}</dd>
         ${found.value?.contentType && html`<dt>Type</dt><dd>${found.value.contentType}</dd>`}
-        ${found.ttl && html`<dt>${holdsKeys ? 'Ttl of its lease' : 'Expires in'}</dt><dd>${duration(Number(found.ttl))}</dd>`}
+        ${found.ttl && html`<dt>${holdsKeys ? 'Ttl of its lease' : 'Ttl'}</dt><dd>${duration(Number(found.ttl))}</dd>`}
+        ${left !== null && html`<dt>Expires in</dt><dd>${duration(left)}</dd>`}
         ${found.ephemeralSession && html`<dt>Ends with</dt><dd>session ${found.ephemeralSession}</dd>`}
       </dl>` : html`<p class="quiet">${holdsKeys ? 'No key has this path.' : 'This element is not registered.'}</p>`;
 };
 
 const Details = ({ namespace, holdsKeys, path, ...rest }) => {
-  const { value, problem, retry } = usePoll(() => read('get', { namespace, path }), [namespace, path]);
+  const { value, problem, retry } = usePoll(async () => {
+    const { result, time, deadline } = await read('console/element', { namespace, path });
+    return { element: result.found.element ?? {}, left: deadline ? deadline - runningTime(time) : null };
+  }, [namespace, path]);
   return html`<aside class="card details" aria-live="off">
     <h2>${path}</h2>
     <p class="links"><a href=${link('locks', namespace, path)}>Locks here and below</a><a href=${link('timeline', namespace, path)}>Timeline of waits</a></p>
     <${Problem} what="The element can't be read" problem=${problem} retry=${retry} />
-    ${value && html`<${Value} found=${value.found.element ?? {}} holdsKeys=${holdsKeys} /><${LockList} namespace=${namespace} path=${path} ...${rest} />`}
+    ${value && html`<${Value} found=${value.element} left=${value.left} holdsKeys=${holdsKeys} /><${LockList} namespace=${namespace} path=${path} ...${rest} />`}
   </aside>`;
 };
 
@@ -210,8 +229,8 @@ export const Tree = ({ namespace, holdsKeys, path: asked, identity, isLimited, c
   const path = asked === '/' && !hasChosen ? starts[0] ?? '/' : asked;
   const { elements, version, loading, unread, stale, isOpen, toggle, reveal, retry } = useElements(namespace, holdsKeys, path, starts);
   const allLocks = useLocks(namespace, '/', 'scope_prefix'), locks = allLocks.value ?? { held: [], waiting: [] };
-  const below = useMemo(() => countBelow(locks), [allLocks.value]), [text, setText] = useState(''), wanted = useRef(path);
-  const rows = useMemo(() => elements.rows(), [elements, version]);
+  const marks = useMemo(() => marksOf(locks), [allLocks.value]), [text, setText] = useState(''), wanted = useRef(path);
+  const rows = useMemo(() => elements.rows(marks.ways), [elements, version, marks]);
   const box = useRef(null), [top, setTop] = useState(0), [height, setHeight] = useState(600);
   const select = (at) => { setChosen(true); window.location.replace(link('tree', namespace, at)); };
   useEffect(() => {
@@ -219,6 +238,7 @@ export const Tree = ({ namespace, holdsKeys, path: asked, identity, isLimited, c
     sized.observe(box.current);
     return () => sized.disconnect();
   }, []);
+  useEffect(() => { wanted.current = path; }, [elements]); // a new watch reads all rows again
   useEffect(() => { // Scrolls to the element of a link or a search, when its row is there.
     const at = text ? -1 : rows.findIndex(([each]) => each === wanted.current);
     if (at < 0) return;
@@ -232,8 +252,6 @@ export const Tree = ({ namespace, holdsKeys, path: asked, identity, isLimited, c
     reveal(path);
   }, [path, text]);
   const search = (typed) => { wanted.current = path; setText(typed); };
-  const held = new Map(locks.held.map((lock) => [lock.target.path, lock]));
-  const prefixes = locks.held.filter((lock) => lock.target.scope === 'SCOPE_PREFIX');
   const move = (event) => {
     const at = rows.findIndex(([each]) => each === path), [current] = rows[at] ?? ['/'];
     const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: rows.length - 1, PageDown: at + 20, PageUp: at - 20 }[event.key];
@@ -262,7 +280,8 @@ export const Tree = ({ namespace, holdsKeys, path: asked, identity, isLimited, c
         <div class="all" style=${{ height: `${rows.length * ROW}px` }}>
           <div style=${{ transform: `translateY(${first * ROW}px)` }}>
             ${rows.slice(first, first + Math.ceil(height / ROW) + 20).map(([each, depth]) => html`<${Row} key=${each} path=${each} depth=${depth}
-              element=${elements.elements.get(each)} open=${isOpen(each)} isLeaf=${each !== '/' && !elements.isFolder(each)} lock=${held.get(each)} below=${below.get(each)} covered=${prefixes.some((lock) => covers(lock, each))}
+              element=${elements.elements.get(each)} open=${isOpen(each)} isLeaf=${each !== '/' && !elements.isFolder(each) && !(elements.elements.has(each) && marks.ways.has(each))}
+              holders=${marks.held.get(each)} requests=${marks.waiting.get(each)} below=${marks.below.get(each)} covered=${marks.prefixes.some((lock) => covers(lock, each))}
               selected=${each === path} onSelect=${() => select(each)} onToggle=${() => toggle(each)} />`)}
           </div>
         </div>

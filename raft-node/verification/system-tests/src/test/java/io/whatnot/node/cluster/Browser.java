@@ -1,5 +1,6 @@
 package io.whatnot.node.cluster;
 
+import org.openqa.selenium.Keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -60,6 +61,16 @@ final class Browser implements AutoCloseable {
     void open(String url) {
         driver.get("about:blank");
         driver.get(url);
+    }
+
+    /** Signs in as in a browser that has never shown the console. */
+    void signIn(String origin, String place, String user, String password) {
+        open(origin + "/livez");
+        run("sessionStorage.clear(); localStorage.clear()");
+        open(origin + "/#/" + place);
+        type("[name=user]", user);
+        type("[name=password]", password, Keys.ENTER);
+        awaitText(".user", user);
     }
 
     /** Runs the body of a function in the page, and returns its result as text. */

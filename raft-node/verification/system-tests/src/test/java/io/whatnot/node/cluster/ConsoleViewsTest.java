@@ -358,7 +358,6 @@ final class ConsoleViewsTest {
         ada.access().setPassword(name, PASSWORD.toCharArray());
     }
 
-    /** Signs in as in a browser that has never shown the console. */
     @Test
     void theParentsOfKeysComeAndGoWithTheirKeys() throws Exception {
         cluster.node(0).engine().keys("keys");
@@ -384,12 +383,7 @@ final class ConsoleViewsTest {
     }
 
     private static void open(String user, String place) {
-        browser.open("https://" + address + "/livez");
-        browser.run("sessionStorage.clear(); localStorage.clear()");
-        browser.open("https://" + address + "/#/" + place);
-        browser.type("[name=user]", user);
-        browser.type("[name=password]", PASSWORD, Keys.ENTER);
-        browser.awaitText(".user", user);
+        browser.signIn("https://" + address, place, user, PASSWORD);
     }
 
     /** Waits until the page has asked for the status three more times. */
