@@ -23,10 +23,10 @@ jobs:
           - hibernate jpa-caches sales jdbc-peers
           - samples quickstart tutorial release
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the earlier releases are built from the history
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17

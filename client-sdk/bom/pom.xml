@@ -17,7 +17,7 @@
   <properties>
     <!-- The version of all artifacts. The samples and the manual show it too, and DocumentsTest compares them with this one. -->
     <revision>0.7.0-SNAPSHOT</revision>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
   </properties>

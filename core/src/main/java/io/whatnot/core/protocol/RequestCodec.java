@@ -171,7 +171,8 @@ public final class RequestCodec {
         if (command instanceof AdminCommand.Revoke revoke) {
             message.setAdminRevoke(V1.AdminRevoke.newBuilder()
                     .setSession(revoke.lease().session())
-                    .setSequence(revoke.lease().sequence()).setOnlyWaiting(revoke.onlyWaiting()));
+                    .setSequence(revoke.lease().sequence())
+                    .setOnlyWaiting(revoke.onlyWaiting()));
         } else if (command instanceof AdminCommand.EndSession end) {
             message.setAdminEndSession(V1.AdminEndSession.newBuilder().setSession(end.session()));
         } else if (command instanceof AdminCommand.DropNamespace drop) {
@@ -428,7 +429,8 @@ public final class RequestCodec {
             }
             case ADMIN_REVOKE -> {
                 V1.AdminRevoke revoke = known(message.getAdminRevoke());
-                yield new AdminCommand.Revoke(new LeaseId(revoke.getSession(), revoke.getSequence()), revoke.getOnlyWaiting());
+                yield new AdminCommand.Revoke(
+                        new LeaseId(revoke.getSession(), revoke.getSequence()), revoke.getOnlyWaiting());
             }
             case ADMIN_END_SESSION ->
                 new AdminCommand.EndSession(known(message.getAdminEndSession()).getSession());

@@ -87,7 +87,8 @@ public final class Gatekeeper {
         State state = engine.lastKnownState();
         if (token.startsWith(ClusterTokens.PREFIX)) {
             if (!state.access().isOn() && isRequired) {
-                throw new TokenException("this node has not caught up yet, so it can't check the token; try again", true);
+                throw new TokenException(
+                        "this node has not caught up yet, so it can't check the token; try again", true);
             } else if (!state.access().isOn()) {
                 throw new TokenException(
                         "access control is not enabled yet, and the token is from an earlier time; log in again");

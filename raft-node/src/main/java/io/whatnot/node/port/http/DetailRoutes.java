@@ -1,24 +1,24 @@
 package io.whatnot.node.port.http;
 
-import io.whatnot.core.model.AbsolutePath;
-import java.util.function.BiConsumer;
-import io.whatnot.core.protocol.CommonCodec;
-import io.whatnot.core.model.LeaseId;
-import java.util.List;
-import io.whatnot.core.model.Right;
-import io.whatnot.core.state.access.Rights;
-import java.util.stream.Stream;
-import io.whatnot.core.state.rules.Trees;
-import io.whatnot.core.state.lock.WaitingRequest;
-import io.whatnot.core.wire.Peer;
-import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.state.rules.Viewer;
 import io.whatnot.core.engine.Engine;
-import io.whatnot.core.state.State;
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.protocol.CommonCodec;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.state.State;
+import io.whatnot.core.state.access.Rights;
 import io.whatnot.core.state.lock.Lease;
+import io.whatnot.core.state.lock.WaitingRequest;
+import io.whatnot.core.state.rules.Trees;
+import io.whatnot.core.state.rules.Viewer;
 import io.whatnot.core.state.tree.Element;
+import io.whatnot.core.wire.Peer;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /** Reads of the protocol, with what the console needs beyond their results. The engine checks the read, and this adds only what its user may see. */
@@ -38,7 +38,9 @@ final class DetailRoutes {
     private void answer(Exchange exchange, Peer peer, V1.Read.Builder read, BiConsumer<V1.Result, JsonGenerator> more) {
         Api.answer(
                 exchange,
-                new EngineCalls(engine, peer, exchange.loop()).read(read.setConsistency(V1.Consistency.CONSISTENCY_NODE).build()),
+                new EngineCalls(engine, peer, exchange.loop())
+                        .read(read.setConsistency(V1.Consistency.CONSISTENCY_NODE)
+                                .build()),
                 result -> Json.object(json -> {
                     json.writeName("result");
                     json.writeRawValue(Json.of(result));
@@ -53,7 +55,9 @@ final class DetailRoutes {
         answer(exchange, peer, V1.Read.newBuilder().setGet(get), (result, json) -> {
             State state = engine.state();
             V1.Element found = result.getFound().getElement();
-            Element element = found.getTtl() == 0 ? null : Trees.get(state, get.getNamespace(), AbsolutePath.parse(found.getPath()));
+            Element element = found.getTtl() == 0
+                    ? null
+                    : Trees.get(state, get.getNamespace(), AbsolutePath.parse(found.getPath()));
             json.writeNumberProperty("time", state.timeMillis());
             json.writeNumberProperty("deadline", element == null ? 0 : element.deadlineMillis());
         });
@@ -65,7 +69,8 @@ final class DetailRoutes {
                 exchange,
                 peer,
                 V1.Read.newBuilder().setWhoAmI(V1.WhoAmI.getDefaultInstance()),
-                (result, json) -> json.writeStringProperty("rights", Long.toString(engine.state().access().revision())));
+                (result, json) -> json.writeStringProperty(
+                        "rights", Long.toString(engine.state().access().revision())));
     }
 
     /** Adds all targets of each lease and request, and whether the user may end it. */
@@ -75,7 +80,9 @@ final class DetailRoutes {
         answer(exchange, peer, V1.Read.newBuilder().setListLocks(list), (result, json) -> {
             State state = engine.state();
             json.writeObjectPropertyStart("details");
-            Stream.concat(result.getLocks().getHeldList().stream(), result.getLocks().getWaitingList().stream().map(V1.Waiting::getRequest))
+            Stream.concat(
+                            result.getLocks().getHeldList().stream(),
+                            result.getLocks().getWaitingList().stream().map(V1.Waiting::getRequest))
                     .map(lock -> new LeaseId(lock.getSession(), lock.getSequence()))
                     .distinct()
                     .forEach(id -> writeDetails(id, list.getNamespace(), state, peer, json));
@@ -90,13 +97,16 @@ final class DetailRoutes {
         Viewer viewer = Viewer.of(state.access(), peer.user());
         Rights rights = state.access().rights(peer.user());
         boolean isAdminOfAll = !targets.isEmpty()
-                && targets.stream().allMatch(target -> target.scope() == Scope.PREFIX
-                        ? rights.allowsAllBelow(Right.ADMIN, namespace, target.path())
-                        : rights.allows(Right.ADMIN, namespace, target.path()));
+                && targets.stream()
+                        .allMatch(target -> target.scope() == Scope.PREFIX
+                                ? rights.allowsAllBelow(Right.ADMIN, namespace, target.path())
+                                : rights.allows(Right.ADMIN, namespace, target.path()));
         json.writeObjectPropertyStart(id.session() + "." + id.sequence());
         json.writeBooleanProperty("mayEnd", viewer.isAdministrator() || isAdminOfAll);
         json.writeArrayPropertyStart("targets");
-        targets.stream().filter(target -> viewer.sees(namespace, target)).forEach(target -> json.writeRawValue(Json.of(CommonCodec.encode(target))));
+        targets.stream()
+                .filter(target -> viewer.sees(namespace, target))
+                .forEach(target -> json.writeRawValue(Json.of(CommonCodec.encode(target))));
         json.writeEndArray();
         json.writeEndObject();
     }

@@ -103,7 +103,10 @@ final class Routes {
             route(exchange);
         } catch (TokenException e) {
             if (e.isPassing()) {
-                exchange.refuse(HttpResponseStatus.SERVICE_UNAVAILABLE, V1.ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
+                exchange.refuse(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE,
+                        V1.ErrorCode.UNAVAILABLE,
+                        String.valueOf(e.getMessage()));
                 return;
             }
             InetAddress address = exchange.address();

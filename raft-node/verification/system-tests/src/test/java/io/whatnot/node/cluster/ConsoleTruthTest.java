@@ -1,37 +1,36 @@
 package io.whatnot.node.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whatnot.client.LeaseContext;
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Put;
+import io.whatnot.client.Tls;
+import io.whatnot.core.model.Permission;
+import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
-import org.openqa.selenium.Keys;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AfterAll;
-import java.util.stream.IntStream;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.nio.file.Path;
-import io.whatnot.node.config.NodeConfig;
-import io.whatnot.core.wire.TrialAuthority;
-import io.whatnot.core.testing.StartsProcesses;
-import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.model.Value;
-import io.whatnot.core.model.Right;
-import io.whatnot.core.model.Result;
-import io.whatnot.core.model.Permission;
-import io.whatnot.client.Tls;
-import io.whatnot.client.Put;
-import io.whatnot.client.NamespaceManager;
-import io.whatnot.client.Namespace;
-import io.whatnot.client.LeaseContext;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
+import io.whatnot.core.wire.TrialAuthority;
+import io.whatnot.node.config.NodeConfig;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The console shows what is stored, marks what it does not know, and acts only on what the operator has seen. Three nodes, with access control. */
 @Tag("slow")
@@ -64,7 +63,8 @@ final class ConsoleTruthTest {
         cluster = TestCluster.of(folder.resolve("cluster"), 3);
         addresses = FreePorts.endpoints(3);
         cluster.http(addresses);
-        cluster.tls(new NodeConfig.Tls(folder.resolve("node.pem"), folder.resolve("node.key"), folder.resolve("ca.pem"), false));
+        cluster.tls(new NodeConfig.Tls(
+                folder.resolve("node.pem"), folder.resolve("node.key"), folder.resolve("ca.pem"), false));
         cluster.access(new NodeConfig.Access(List.of("ada"), null, null, null));
         cluster.startAll();
         ada = connect("setup");
@@ -96,7 +96,8 @@ final class ConsoleTruthTest {
         open("ada", "tree/values/a%20%20b/100%");
 
         browser.awaitText(".details pre", stored);
-        assertThat(browser.run("return document.querySelectorAll('.row .path')[1].innerText")).isEqualTo("a  b");
+        assertThat(browser.run("return document.querySelectorAll('.row .path')[1].innerText"))
+                .isEqualTo("a  b");
         browser.run("location.hash = '#/constructor'");
         browser.awaitText("nav a[aria-current]", "Cluster");
     }
@@ -116,7 +117,9 @@ final class ConsoleTruthTest {
         ada.namespace("times").put("/a", Value.of("x"), Put.with().ttl(Duration.ofSeconds(59)));
         open("ada", "tree/times/a");
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(browser.text(".details dl")).containsPattern("Ttl59 sExpires in(5[0-6]|[1-4]?\\d) s"));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(browser.text(".details dl"))
+                        .containsPattern("Ttl59 sExpires in(5[0-6]|[1-4]?\\d) s"));
         assertThat(browser.run("""
                         return import('./api.js').then(async ({ runningTime }) => {
                           const first = runningTime(1);
@@ -147,7 +150,9 @@ final class ConsoleTruthTest {
             client(name, "marks").lease("/jobs").prefix().shared().acquire();
         }
         queue(client("billing", "marks"), "/jobs/invoice");
-        client("mover", "marks").leaseAll(Target.element("/x/1"), Target.element("/x/2"), Target.element("/y")).acquire();
+        client("mover", "marks")
+                .leaseAll(Target.element("/x/1"), Target.element("/x/2"), Target.element("/y"))
+                .acquire();
         open("ada", "tree/marks");
 
         browser.awaitText(".row", "anna", "ben", "cleo", "invoice1 waiting", "1● mover", "2● mover", "y● mover");
@@ -200,7 +205,8 @@ final class ConsoleTruthTest {
                 document.querySelector('dialog .danger').click();""");
 
         browser.awaitText("dialog .danger", "Waiting for the node");
-        assertThat(browser.run("window.hanging[0](new Error('timed out')); return window.hanging.length")).isEqualTo("1");
+        assertThat(browser.run("window.hanging[0](new Error('timed out')); return window.hanging.length"))
+                .isEqualTo("1");
         browser.awaitText("dialog .problem", "does not answer", "may still take effect");
     }
 
@@ -232,7 +238,8 @@ final class ConsoleTruthTest {
         open("ada", "timeline/restart");
         browser.awaitText(".wait", "waiter", "still waits");
         assertThat(browser.text(".wait")).doesNotContain("at least");
-        browser.run("new MutationObserver(() => { window.wasSignedOut ||= !!document.querySelector('.login'); }).observe(document.body, { childList: true, subtree: true })");
+        browser.run(
+                "new MutationObserver(() => { window.wasSignedOut ||= !!document.querySelector('.login'); }).observe(document.body, { childList: true, subtree: true })");
         cluster.stop(0);
         browser.awaitText(".health", "does not answer");
         cluster.start(0);
@@ -257,7 +264,9 @@ final class ConsoleTruthTest {
         assertThat(browser.text(".held button")).isEmpty();
 
         ada.access().add("readers", Permission.deny("rights", "/salary", Right.READ, Right.WATCH));
-        await().atMost(SOON).untilAsserted(() -> assertThat(browser.text(".rows")).contains("holder").doesNotContain("a secret"));
+        await().atMost(SOON)
+                .untilAsserted(() ->
+                        assertThat(browser.text(".rows")).contains("holder").doesNotContain("a secret"));
         browser.click("header button", "Sign out");
         browser.awaitText(".login", "Sign in");
         assertThat(browser.run("return location.hash + localStorage.length")).isEqualTo("#/cluster0");
@@ -266,7 +275,8 @@ final class ConsoleTruthTest {
     private static NamespaceManager connect(String name) {
         return NamespaceManager.builder()
                 .name(name)
-                .tls(Tls.trusting(folder.resolve("ca.pem")).showing(folder.resolve("ada.pem"), folder.resolve("ada.key")))
+                .tls(Tls.trusting(folder.resolve("ca.pem"))
+                        .showing(folder.resolve("ada.pem"), folder.resolve("ada.key")))
                 .requestTimeout(SOON)
                 .sessionTtl(SOON)
                 .connect(cluster.endpoints());

@@ -248,6 +248,7 @@ final class DocumentsTest {
                 "README.md",
                 "CHANGELOG.md",
                 "SECURITY.md",
+                ".github/RELEASING.md",
                 "conf/package/README.md",
                 "core/src/main/protobuf");
     }

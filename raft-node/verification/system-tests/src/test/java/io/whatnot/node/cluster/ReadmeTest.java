@@ -20,12 +20,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the page on embedded nodes shows is what works. scripts/checks/release runs the example of the README. */
+/** The examples of the README and of the page on embedded nodes work. scripts/checks/release runs the README's example for Spring. */
 @Timeout(60)
 final class ReadmeTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path folder;
+
+    @Test
+    void thePrefixLeaseOfTheReadmeRefusesAWriteAndItsWatchSeesTheOther() throws Exception {
+        try (TestCluster cluster = TestCluster.of(folder.resolve("cluster"), 1)) {
+            cluster.startAll();
+            String before = "var seen = new java.util.concurrent.LinkedBlockingQueue<String>();\nObject code = null;\n";
+            String atRefusal = "code = refused.code(); while (!seen.take().contains(\"/orders/17\")) {}";
+            String snippet = snippets("README.md")
+                    .get(0)
+                    .replace("endpoints", '"' + cluster.endpoints() + '"')
+                    .replaceFirst("\n\n", "\n\n" + before)
+                    .replace("System.out::println", "event -> seen.add(event.toString())")
+                    .replace("System.out.println(refused.code());", atRefusal);
+
+            run(compile(snippet + "org.assertj.core.api.Assertions.assertThat(code).hasToString(\"LOCKED\");\n"));
+        }
+    }
 
     @Test
     void theInstanceOfTheEmbeddedPageStartsAndServes() throws Exception {

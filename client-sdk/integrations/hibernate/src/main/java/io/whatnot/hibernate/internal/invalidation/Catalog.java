@@ -1,7 +1,5 @@
 package io.whatnot.hibernate.internal.invalidation;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.time.Duration;
 import io.whatnot.cache.internal.sql.Change;
 import io.whatnot.cache.internal.sql.ForeignKey;
 import io.whatnot.cache.internal.sql.Schema;
@@ -9,6 +7,7 @@ import io.whatnot.hibernate.internal.cluster.Hashes;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -46,7 +46,11 @@ final class Catalog {
         this.tables = schema.tables().stream()
                 .sorted(Comparator.comparing((Schema.Table table) -> !schema.isAtHome(table))
                         .thenComparing(Schema.Table::toString))
-                .collect(Collectors.groupingBy(Schema.Table::key, Collectors.collectingAndThen(Collectors.toList(), all -> all.stream().limit(NAMESAKES_MAX).toList())));
+                .collect(Collectors.groupingBy(
+                        Schema.Table::key,
+                        Collectors.collectingAndThen(
+                                Collectors.toList(),
+                                all -> all.stream().limit(NAMESAKES_MAX).toList())));
         this.views = schema.views().stream()
                 .filter(view -> schema.isAtHome(view) || !tables.containsKey(view.key()))
                 .map(Schema.Table::key)
