@@ -55,6 +55,11 @@
     <resources>
       <resource><directory>src/main/resources</directory></resource>
       <resource><directory>../..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF/whatnot-all</targetPath></resource>
+      <resource>
+        <directory>../../conf/licences</directory>
+        <includes><include>README</include><include>asm/</include><include>grpc/</include><include>kryo5/</include><include>netty/</include><include>perfmark/</include><include>protobuf/</include></includes>
+        <targetPath>META-INF/whatnot-all/licences</targetPath>
+      </resource>
     </resources>
     <plugins>
       <plugin>
@@ -71,15 +76,7 @@
           <execution>
             <id>licences</id>
             <phase>prepare-package</phase>
-            <goals><goal>unpack-dependencies</goal></goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <excludeGroupIds>io.whatnot</excludeGroupIds>
-              <includes>**/*LICENSE*,**/NOTICE*</includes>
-              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
-              <stripVersion>true</stripVersion>
-              <outputDirectory>${legal}</outputDirectory>
-            </configuration>
+            <configuration><outputDirectory>${legal}/licences</outputDirectory></configuration>
           </execution>
           <execution>
             <id>libraries-of-a-host</id>

@@ -39,6 +39,16 @@
       <includes><include>sbom.json</include></includes>
       <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>target/licences</directory><outputDirectory>licences</outputDirectory>
+      <includes><include>**/*LICENSE*</include><include>**/NOTICE*</include></includes>
+      <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>../licences</directory><outputDirectory>licences</outputDirectory>
+      <excludes><exclude>kryo5/</exclude></excludes>
+      <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <files>
     <file>

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.whatnot.core.testing.Licences;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -79,13 +82,15 @@ final class JarContentTest {
 
         assertThat(FILES.get(LEGAL + "LICENSE")).contains("Apache License");
         assertThat(libraries.toString()).contains("jraft-core", "netty-handler", "caffeine");
-        assertThat(libraries.asList().stream()
-                        .map(JsonElement::getAsJsonObject)
-                        .filter(library ->
-                                !String.valueOf(library.get("licenses")).contains("Apache"))
-                        .map(library -> LEGAL + library.get("name").getAsString() + "-jar/"))
-                .as("add the licence to src/main/resources")
-                .allMatch(folder -> FILES.keySet().stream().anyMatch(file -> file.startsWith(folder)));
+        List<String> files = FILES.keySet().stream()
+                .filter(file -> file.startsWith(LEGAL + "licences/"))
+                .map(file -> file.substring((LEGAL + "licences/").length()))
+                .toList();
+        assertThat(files).contains("netty/NOTICE.txt", "grpc/NOTICE.txt", "commons-io-jar/META-INF/NOTICE.txt");
+        for (JsonElement element : libraries) {
+            JsonObject library = element.getAsJsonObject();
+            Licences.assertShipped(library.get("name").getAsString(), String.valueOf(library.get("licenses")), files);
+        }
     }
 
     @Test

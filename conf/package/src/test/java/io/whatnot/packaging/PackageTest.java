@@ -3,7 +3,12 @@ package io.whatnot.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.Licences;
 import io.whatnot.core.testing.StartsProcesses;
 import java.io.IOException;
 import java.net.URI;
@@ -202,6 +207,25 @@ final class PackageTest {
         assertThat(run(SMALL, program("whatnot-node").toString(), "--config=" + config, "--check"))
                 .isEqualTo(run(SMALL, program("whatnot-node").toString(), "--config", config, "--check"))
                 .isEqualTo(new Ran(DONE, "the configuration is valid\n"));
+    }
+
+    @Test
+    void eachLibraryHasItsLicence() throws IOException {
+        Path licences = unpacked.resolve("licences");
+        List<String> files;
+        try (Stream<Path> all = Files.walk(licences)) {
+            files = all.map(file -> licences.relativize(file).toString()).toList();
+        }
+        assertThat(files).contains("netty/NOTICE.txt", "rocksdbjni/LICENSE.leveldb", "commons-io-jar/META-INF/NOTICE.txt");
+
+        JsonArray libraries = JsonParser.parseString(Files.readString(unpacked.resolve("sbom.json")))
+                .getAsJsonObject()
+                .getAsJsonArray("components");
+        assertThat(libraries.toString()).contains("logback-core", "jline");
+        for (JsonElement element : libraries) {
+            JsonObject library = element.getAsJsonObject();
+            Licences.assertShipped(library.get("name").getAsString(), String.valueOf(library.get("licenses")), files);
+        }
     }
 
     @Test
