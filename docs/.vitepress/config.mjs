@@ -20,7 +20,7 @@ export default {
         page('Nodes with folders', '/embedded'), page('Versions and upgrades', '/compatibility'), page('Changelog', '/CHANGELOG'), page('Performance', '/performance') ] },
       { text: 'The exact rules', items: [
         page('Guarantees', '/guarantees'), page('The rules', '/semantics'), page('Elastic clusters', '/elastic-rules'), page('Caching', '/cache-rules'), page('Hibernate', '/hibernate'), page('Artifacts', '/artifacts'), page('Limits', '/limits'),
-        page('Errors', '/errors'), page('Protocol', '/protocol'), page('Glossary', '/glossary') ] },
+        page('Errors', '/errors'), page('Glossary', '/glossary') ] },
       { text: 'Change Whatnot', items: [
         page('Contributing', '/contributing'), page('Architecture', '/architecture'), page('Decisions', '/decisions'), page('Tests', '/testing') ] },
     ],

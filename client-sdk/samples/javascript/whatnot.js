@@ -1,4 +1,4 @@
-'use strict'; // A small client: one session with commands, reads, locks and watches. docs/reference/protocol.md explains it.
+'use strict'; // A small client: one session with commands, reads, locks and watches. core/src/main/protobuf/whatnot/v1/README.md explains it.
 const { getRandomValues } = require('node:crypto');
 const grpc = require('@grpc/grpc-js');
 const file = `${__dirname}/../../../core/src/main/protobuf/whatnot/v1/whatnot.proto`;

@@ -30,7 +30,10 @@ public interface LeaseRequest {
      * <i>use</i>, which excludes other owners as a lease does.
      *
      * <ul>
-     * <li>All uses of a lease have its token, its id, and the label of the first. Watchers see no events for uses.
+     * <li>All uses of a lease have its token, its id, and the label of the first. Watchers, listings and rate limits see no uses.
+     * <li>Pass on the object from {@code id()}, which knows its use. An id that was rebuilt, as from JSON, stands for the caller's own
+     * open use. A write by another owner with such an id gets STALE_TOKEN once any use of the lease has ended.
+     * <li>For other clients, {@code Compare.held} is true also while the lease is idle.
      * <li>If this client crashes, its idle leases block others until its session ends.
      * <li>It can't be combined with {@link #ttl}.
      * <li>A call gets an ordinary lease if others wait for it, or if it was recalled again and again.

@@ -15,9 +15,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What docs/reference/protocol.md shows is what nodes do, and what CI runs. With -Dprotocol.rewrite the page is written anew. */
+/** What the README beside whatnot.proto shows is what nodes do, and what CI runs. With -Dprotocol.rewrite the page is written anew. */
 final class ProtocolGuideTest {
-    private static final Path GUIDE = Path.of("..", "docs", "reference", "protocol.md");
+    private static final Path GUIDE = Path.of("src/main/protobuf/whatnot/v1/README.md");
     private static final String SAMPLES = "../client-sdk/samples/javascript/";
 
     private final StringBuilder transcript = new StringBuilder();
@@ -32,7 +32,7 @@ final class ProtocolGuideTest {
         for (String client : List.of("small.js", "whatnot.js")) {
             assertThat(GUIDE)
                     .content()
-                    .contains("(../" + SAMPLES + client + ")")
+                    .contains("(../../../../../" + SAMPLES + client + ")")
                     .doesNotContain("```js");
             assertThat(Path.of(SAMPLES, "check.js")).content().contains("require('./" + client + "')");
         }

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the protocol of docs/reference/protocol.md to clients. Frames are dealt with on the event loops, which never block. */
+/** Serves the protocol of whatnot.proto to clients. Frames are dealt with on the event loops, which never block. */
 public final class ClientServer implements AutoCloseable {
     /** The largest frame that the server accepts from a client. */
     public static final int FRAME_BYTES_MAX = 4 << 20;

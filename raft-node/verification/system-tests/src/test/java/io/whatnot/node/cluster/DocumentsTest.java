@@ -169,7 +169,7 @@ final class DocumentsTest {
             words += Files.readString(page).strip().split("\\s+", -1).length;
         }
 
-        assertThat(words).as("drop a topic or a repetition").isBetween(10_000, 54_000);
+        assertThat(words).as("drop a topic or a repetition").isBetween(10_000, 50_000);
     }
 
     @Test

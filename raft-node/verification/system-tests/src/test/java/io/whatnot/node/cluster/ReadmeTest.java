@@ -48,13 +48,12 @@ final class ReadmeTest {
     void theInstanceOfTheEmbeddedPageStartsAndServes() throws Exception {
         String self = FreePorts.pairs(1).get(0);
         String snippet = allSnippets("docs/servers/embedded.md")
-                .replace("8080", "0")
                 .replace("10.0.0.7:7400", self)
                 .replace("10.0.0.5:7400", self)
                 .replace("/var/lib/shop/whatnot", folder.resolve("data").toString())
                 .replace(".data(", ".voters(1).data("); // the two others are not here
 
-        run(compile(snippet + "whatnot.createNamespace(\"shop\");\nserver.stop(0);\nwhatnot.close();\n"));
+        run(compile(snippet + "whatnot.createNamespace(\"shop\");\nwhatnot.close();\n"));
 
         assertThat(folder.resolve("data")).isDirectoryContaining("glob:**/raft-metadata*");
     }
