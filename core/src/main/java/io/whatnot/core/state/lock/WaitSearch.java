@@ -16,52 +16,60 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which earlier requests wait, directly or through others, for the owner of a request.
+ * Finds the earlier requests that a lock request may overtake: those that wait for its owner, the <i>requester</i>.
  *
- * <p>A waiting request has two kinds of edges. Held edges lead to the owners of conflicting locks. Queue edges ({@code
- * line}) lead to earlier conflicting requests. A claim has edges only if its pool has size 1, and only to the holders,
- * because earlier claims wait for the same holders. A queue edge is dropped if the earlier request waits for the later
- * request's owner. That test uses the held edges, and the queue edges of requests before the later one. So queue edges
- * are settled in order of arrival.
+ * <p>Suppose that owner A holds /x, and B's request for /x and /y waits. Now A requests /y. In strict order of arrival, A would
+ * wait behind B, which waits for A. So A may overtake B. The same is true if B waits for A only through other requests.
  *
- * <p>A search caches its results, so it explores each conflicting request once. It tries held edges alone first, which
- * is cheap and nearly always enough.
+ * <p>This class searches the wait-for graph. Its nodes are waiting requests, with two kinds of edges:
  *
- * <p>The search is iterative, because stack limits differ between nodes. When its {@link SearchBudget} is exceeded, it
- * gives up and returns false.
+ * <ul>
+ *   <li>A <i>holder edge</i> leads to another owner with a conflicting lock, and on to that owner's waiting request. A claim has
+ *       only holder edges, and only if its pool has size 1. Earlier claims wait for the same holders.
+ *   <li>A <i>queue edge</i> leads to an earlier conflicting request of another owner. Only requests that arrived before the
+ *       requester's have them. The edge is dropped if the later request may itself overtake the earlier one. That test uses
+ *       the holder edges, and the queue edges of requests before the later one. So queue edges are resolved in order of arrival.
+ * </ul>
+ *
+ * <p>{@link #waits} tries holder edges alone first, which is cheap and nearly always enough. Otherwise it collects the reachable
+ * nodes, resolves their queue edges, and walks backwards from the requester. Later calls reuse the nodes and the results.
+ *
+ * <p>The search is iterative, because stack limits differ between replicas. When its {@link SearchBudget} is exceeded, it gives up
+ * and returns false. So the order and the number of its steps decide grants, and must stay the same for a stored log.
  */
 final class WaitSearch {
     private final Locks locks;
-    private final WaitingRequest asked;
-    private final Owner goal;
-    private final long before;
+    private final WaitingRequest overtaking;
+    private final Owner requester;
+    private final long overtakingArrival;
     // Allocated lazily: most searches end at once and need none of these collections.
     private Map<Long, Node> nodes = Collections.emptyMap();
-    /** For each owner, the requests that wait for its leases. */
-    private Map<Owner, List<Node>> waitingForHeld = Collections.emptyMap();
-    /** The nodes whose queue edges are found but not settled. */
-    private List<Node> unsettled = List.of();
-    /** The requests known so far to wait for the goal. */
+    /** The holder edges in reverse: for each owner, the requests that wait for its leases. */
+    private Map<Owner, List<Node>> blockedByOwner = Collections.emptyMap();
+    /** The explored nodes whose queue edges are not resolved yet. */
+    private List<Node> unresolved = List.of();
+    /** The arrival numbers of the requests known so far to wait for the requester. */
     private Set<Long> waiters = Collections.emptySet();
 
     private final SearchBudget budget;
-    /** Whether any request can be waiting for the goal; null before the first call. */
-    private @Nullable Boolean isWorthwhile;
+    /** Whether any request can be waiting for the requester; null before the first call. */
+    private @Nullable Boolean mayHaveWaiters;
 
-    /** Searches for requests that wait for this request's owner, over held edges and earlier requests' queue edges. */
+    /** @param request the request that wants to overtake */
     WaitSearch(Locks locks, WaitingRequest request, SearchBudget budget) {
         this.locks = locks;
         this.budget = budget;
-        this.asked = request;
-        this.goal = request.owner();
-        this.before = request.arrival();
+        this.overtaking = request;
+        this.requester = request.owner();
+        this.overtakingArrival = request.arrival();
     }
 
     private static final class Node {
         final WaitingRequest request;
-        final TreeSet<Owner> heldBy = new TreeSet<>();
-        final TreeSet<Long> line = new TreeSet<>();
-        /** The nodes that have a settled queue edge to this node. */
+        final TreeSet<Owner> holders = new TreeSet<>();
+        /** Its queue edges, as arrival numbers. */
+        final TreeSet<Long> ahead = new TreeSet<>();
+        /** The nodes that have a resolved queue edge to this node. */
         final List<Node> behind = new ArrayList<>();
 
         boolean isExplored;
@@ -75,37 +83,38 @@ final class WaitSearch {
         }
     }
 
-    /** Whether the request waits for the goal, directly or indirectly. */
+    /** Whether the request waits for the requester, directly or indirectly. */
     boolean waits(WaitingRequest request) {
-        if (isWorthwhile == null) {
-            isWorthwhile = locks.rule().isPerhapsWaitedFor(asked);
+        if (mayHaveWaiters == null) {
+            mayHaveWaiters = locks.rule().isPerhapsWaitedFor(overtaking);
         }
-        if (isWorthwhile && nodes.isEmpty()) {
+        if (mayHaveWaiters && nodes.isEmpty()) {
             nodes = new TreeMap<>();
-            waitingForHeld = new TreeMap<>();
-            unsettled = new ArrayList<>();
+            blockedByOwner = new TreeMap<>();
+            unresolved = new ArrayList<>();
             waiters = new TreeSet<>();
         }
-        if (!isWorthwhile) {
+        if (!mayHaveWaiters) {
             return false;
         }
         Node from = node(request);
-        if (waitsByWhatIsHeld(from)) {
+        if (waitsByHolderEdges(from)) {
             waiters.add(from.arrival());
             return true;
         }
         explore(from);
-        if (!waitingForHeld.containsKey(goal) && !isFound(locks.waitingOf(goal))) {
-            return false;
+        if (!blockedByOwner.containsKey(requester) && !hasNode(locks.waitingOf(requester))) {
+            return false; // no edge leads to the requester
         }
-        settle();
+        resolveQueueEdges();
         return !budget.isExceeded() && waiters.contains(from.arrival());
     }
 
-    private boolean isFound(@Nullable WaitingRequest request) {
+    private boolean hasNode(@Nullable WaitingRequest request) {
         return request != null && nodes.containsKey(request.arrival());
     }
 
+    /** Returns the node of a request. A new node gets its holder edges here. */
     private Node node(WaitingRequest request) {
         Node known = nodes.get(request.arrival());
         if (known != null) {
@@ -115,8 +124,8 @@ final class WaitSearch {
         nodes.put(request.arrival(), node);
         for (Target target : request.targets()) {
             locks.waitedFor(request.namespace(), target, budget, (id, owner) -> {
-                if (!owner.equals(request.owner()) && node.heldBy.add(owner)) {
-                    waitingForHeld
+                if (!owner.equals(request.owner()) && node.holders.add(owner)) {
+                    blockedByOwner
                             .computeIfAbsent(owner, unknown -> new ArrayList<>())
                             .add(node);
                 }
@@ -126,16 +135,16 @@ final class WaitSearch {
         return node;
     }
 
-    private boolean waitsByWhatIsHeld(Node from) {
+    private boolean waitsByHolderEdges(Node from) {
         Set<Long> seen = new TreeSet<>();
         Deque<Node> todo = new ArrayDeque<>();
         todo.add(from);
         while (!todo.isEmpty() && !budget.isExceeded()) {
             Node node = todo.remove();
-            if (node.heldBy.contains(goal) || waiters.contains(node.arrival())) {
+            if (node.holders.contains(requester) || waiters.contains(node.arrival())) {
                 return true;
             }
-            for (Owner owner : node.heldBy) {
+            for (Owner owner : node.holders) {
                 budget.take(1);
                 WaitingRequest next = locks.waitingOf(owner);
                 if (next != null && seen.add(next.arrival())) {
@@ -156,16 +165,16 @@ final class WaitSearch {
                 continue;
             }
             node.isExplored = true;
-            unsettled.add(node);
-            for (Owner owner : node.heldBy) {
+            unresolved.add(node);
+            for (Owner owner : node.holders) {
                 WaitingRequest next = locks.waitingOf(owner);
                 if (next != null) {
                     todo.add(node(next));
                 }
             }
-            if (node.arrival() < before) {
-                findLine(node);
-                for (long earlier : node.line) {
+            if (node.arrival() < overtakingArrival) {
+                findQueueEdges(node);
+                for (long earlier : node.ahead) {
                     WaitingRequest next = locks.waitingAt(earlier);
                     if (next != null) {
                         todo.add(node(next));
@@ -176,7 +185,7 @@ final class WaitSearch {
     }
 
     /** Records all possible queue edges of a node. */
-    private void findLine(Node node) {
+    private void findQueueEdges(Node node) {
         WaitingRequest request = node.request;
         LockTree.Visitor<Long, Target> visitor = (places, mode) -> {
             Iterator<OrderedMap.Entry<Long, Target>> rest = places.iterator();
@@ -186,7 +195,7 @@ final class WaitSearch {
                     break;
                 }
                 if (!locks.byArrival(arrival).owner().equals(request.owner())) {
-                    node.line.add(arrival);
+                    node.ahead.add(arrival);
                 }
             }
             return !budget.isExceeded();
@@ -198,61 +207,61 @@ final class WaitSearch {
         }
     }
 
-    /** Drops invalid queue edges in order of arrival, then records which requests wait for the goal. */
-    private void settle() {
-        unsettled.sort(Comparator.comparing(Node::arrival));
-        for (Node node : unsettled) {
+    /** Drops the queue edges of requests that may overtake, then records which requests wait for the requester. */
+    private void resolveQueueEdges() {
+        unresolved.sort(Comparator.comparing(Node::arrival));
+        for (Node node : unresolved) {
             Owner owner = node.request.owner();
-            if (!node.line.isEmpty() && waitingForHeld.containsKey(owner)) {
-                node.line.removeAll(waitersFor(owner, node.arrival()));
+            if (!node.ahead.isEmpty() && blockedByOwner.containsKey(owner)) {
+                node.ahead.removeAll(waitersFor(owner, node.arrival()));
             }
-            for (long earlier : node.line) {
+            for (long earlier : node.ahead) {
                 node(earlier).behind.add(node);
             }
         }
         Deque<Node> todo = new ArrayDeque<>();
-        unsettled.stream().filter(this::waitsDirectly).forEach(todo::add);
-        unsettled.clear();
+        unresolved.stream().filter(this::waitsDirectly).forEach(todo::add);
+        unresolved.clear();
         while (!todo.isEmpty() && !budget.isExceeded()) {
             Node node = todo.remove();
             if (waiters.add(node.arrival())) {
-                todo.addAll(waitingForHeld.getOrDefault(node.request.owner(), List.of()));
+                todo.addAll(blockedByOwner.getOrDefault(node.request.owner(), List.of()));
                 todo.addAll(node.behind);
                 budget.take(todo.size());
             }
         }
     }
 
-    /** Whether a settled node waits for the goal, or for a request known to wait for the goal. */
+    /** Whether one edge of a resolved node leads to the requester, or to a request known to wait for the requester. */
     private boolean waitsDirectly(Node node) {
-        if (node.heldBy.contains(goal)) {
+        if (node.holders.contains(requester)) {
             return true;
         }
-        for (Owner owner : node.heldBy) {
+        for (Owner owner : node.holders) {
             budget.take(1);
             WaitingRequest next = locks.waitingOf(owner);
             if (next != null && waiters.contains(next.arrival())) {
                 return true;
             }
         }
-        for (long earlier : node.line) {
+        for (long earlier : node.ahead) {
             budget.take(1);
-            if (waiters.contains(earlier) || node(earlier).request.owner().equals(goal)) {
+            if (waiters.contains(earlier) || node(earlier).request.owner().equals(requester)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** The requests that wait for an owner, over held edges and the settled queue edges of earlier requests. */
+    /** The requests that wait for an owner, over holder edges and the resolved queue edges of earlier requests. */
     private Set<Long> waitersFor(Owner owner, long arrivedBefore) {
         Set<Long> found = new TreeSet<>();
-        Deque<Node> todo = new ArrayDeque<>(waitingForHeld.getOrDefault(owner, List.of()));
+        Deque<Node> todo = new ArrayDeque<>(blockedByOwner.getOrDefault(owner, List.of()));
         while (!todo.isEmpty() && !budget.isExceeded()) {
             Node node = todo.remove();
             budget.take(1);
             if (found.add(node.arrival())) {
-                todo.addAll(waitingForHeld.getOrDefault(node.request.owner(), List.of()));
+                todo.addAll(blockedByOwner.getOrDefault(node.request.owner(), List.of()));
                 for (Node behind : node.behind) {
                     if (behind.arrival() < arrivedBefore) {
                         todo.add(behind);
