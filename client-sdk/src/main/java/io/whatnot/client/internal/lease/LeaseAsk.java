@@ -22,16 +22,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of the application for a lease, until it gets a lease, a use of a cached lease, or an error. It waits in a {@link
- * LeaseLine}, or asks the cluster with one {@link LeaseTicket} after the other. Guarded by the client lock, except for its future.
+ * One acquire call of the application, from its start until it has a lease or an error. Guarded by the client lock, except
+ * for its future.
  *
- * <p>Two rules let the cluster see every deadlock. Only an owner that holds nothing waits inside the client. And an owner reveals
- * its uses before it waits in the cluster. That ends their caching, so it first tries without a wait.
+ * <p>With cached leases, a call can wait in two queues. The local queue ({@link LeaseLine}) passes a cached lease from one
+ * use to the next, without a request. The cluster's queue needs a request, which a {@link LeaseTicket} tracks. A call can
+ * move from the local queue to the cluster, and can send several requests, one after the other.
+ *
+ * <p>The cluster detects deadlocks, but it sees neither the local queue nor who uses a cached lease. Two rules make up for that:
+ *
+ * <ul>
+ *   <li>An owner waits locally only if it holds nothing and has no other call. So no other owner can wait for its locks.
+ *   <li>An owner {@linkplain LeaseUse#reveal reveals} its uses before it waits in the cluster. That usually ends their caching. So
+ *       unless a use conflicts with the request, it first tries without a wait, and reveals them only if that times out.
+ * </ul>
  */
 final class LeaseAsk implements LeaseTicket.Receiver {
     private enum State {
-        IN_LINE,
-        ASKING,
+        QUEUED_LOCALLY,
+        /** A request is in flight or queued in the cluster, or the call pauses before a retry. */
+        ASKING_CLUSTER,
         DONE
     }
 
@@ -43,15 +53,15 @@ final class LeaseAsk implements LeaseTicket.Receiver {
     private final CompletableFuture<LeaseContext> granted = new CompletableFuture<>();
     private final long startNanos;
 
-    private State state = State.ASKING;
+    private State state = State.ASKING_CLUSTER;
     /** Null if there is none, or once it has been called. */
     private @Nullable Consumer<QueuePosition> onQueued;
-    /** The line in which it waits, or for which it asks. */
-    private @Nullable LeaseLine line;
-    /** Ends the wait in the line. */
+    /** The local queue in which this call waits, or on whose behalf it asks the cluster. */
+    private @Nullable LeaseLine localQueue;
+    /** Times out the wait in the local queue. */
     private @Nullable RestartableTimer timer;
-    /** Whether it has spent a part of its wait before the latest ticket. */
-    private boolean isLate;
+    /** Whether the call has waited locally or sent a request, so that only a part of its wait time is left. */
+    private boolean hasSpentWaitTime;
 
     private @Nullable LeaseTicket ticket;
     private @Nullable Repeats repeats;
@@ -71,60 +81,62 @@ final class LeaseAsk implements LeaseTicket.Receiver {
     static LeaseAsk start(
             LeaseKeeper keeper, LeaseCommand.Acquire asked, String owner, @Nullable Consumer<QueuePosition> onQueued) {
         LeaseAsk ask = new LeaseAsk(keeper, asked, owner, onQueued);
-        boolean mayWaitInLine = ask.owner.isEmpty() && asked.waitMillis() > 0;
+        boolean mayWaitLocally = ask.owner.isEmpty() && asked.waitMillis() > 0;
         ask.owner.asks(ask);
         if (asked.cached()) {
-            ask.startCached(mayWaitInLine);
+            ask.startCached(mayWaitLocally);
         } else {
             ask.askTheCluster();
         }
         return ask;
     }
 
-    /** Completes in an effect. */
+    /** Completes after the client lock is released. */
     CompletableFuture<LeaseContext> granted() {
         return granted;
     }
 
     // ---- inside the client
 
-    private void startCached(boolean mayWaitInLine) {
+    /** Takes the cached lease if it admits this owner. Otherwise fails at once, waits locally, or asks the cluster. */
+    private void startCached(boolean mayWaitLocally) {
         LeaseLine.Key key = LeaseLine.Key.of(asked);
         CachedLease lease = cached.provenLease(key);
         if (lease != null && lease.admits(owner)) {
             use(lease);
         } else if (lease != null && asked.waitMillis() == 0 && !lease.isUsedBy(owner)) {
             timeOut(1, lease.blockers());
-        } else if (lease != null && mayWaitInLine) {
+        } else if (lease != null && mayWaitLocally) {
             LeaseLine busy = cached.line(key);
-            waitIn(busy);
+            waitLocally(busy);
             if (onQueued != null) {
                 queued(new QueuePosition(busy.position(this), lease.blockers()));
             }
-        } else if (mayWaitInLine && onQueued == null && cached.isWorthCaching(key)) {
-            join(cached.line(key)); // a listener needs a position, which only the cluster knows now
+        } else if (mayWaitLocally && onQueued == null && cached.isWorthCaching(key)) {
+            waitOrAskFirst(cached.line(key)); // not with a listener: only the cluster knows the position now
         } else {
             askTheCluster();
         }
     }
 
-    private void join(LeaseLine withoutLease) {
+    /** Without a usable lease, only the first call asks the cluster. A second request would recall what the first gets. */
+    private void waitOrAskFirst(LeaseLine withoutLease) {
         if (withoutLease.isBusy()) {
-            waitIn(withoutLease);
+            waitLocally(withoutLease);
         } else {
-            line = withoutLease;
+            localQueue = withoutLease;
             withoutLease.letAsk(this);
         }
     }
 
-    private void waitIn(LeaseLine busy) {
-        state = State.IN_LINE;
-        line = busy;
-        isLate = true;
+    private void waitLocally(LeaseLine busy) {
+        state = State.QUEUED_LOCALLY;
+        localQueue = busy;
+        hasSpentWaitTime = true;
         busy.enqueue(this);
         timer = context.timer(() -> {
             CachedLease lease = busy.provenLease();
-            if (state == State.IN_LINE) {
+            if (state == State.QUEUED_LOCALLY) {
                 timeOut(busy.position(this), lease == null ? List.of() : lease.blockers());
             }
         });
@@ -141,17 +153,17 @@ final class LeaseAsk implements LeaseTicket.Receiver {
     void use(CachedLease lease) {
         LeaseUse use = lease.begin(owner);
         context.lock().later(() -> granted.complete(use));
-        done();
-        if (owner.isAsking()) { // its other request may be waiting
+        finish();
+        if (owner.isAsking()) { // the owner's other call may be waiting in the cluster
             use.reveal();
         }
     }
 
-    /** Leaves the line if it waits in one. */
+    /** If this call waits in the local queue, it leaves that queue and asks the cluster. */
     void moveToTheCluster() {
-        if (state == State.IN_LINE) {
-            state = State.ASKING;
-            leaveLine();
+        if (state == State.QUEUED_LOCALLY) {
+            state = State.ASKING_CLUSTER;
+            leaveLocalQueue();
             askTheCluster();
         }
     }
@@ -159,7 +171,7 @@ final class LeaseAsk implements LeaseTicket.Receiver {
     // ---- in the cluster
 
     void askTheCluster() {
-        state = State.ASKING;
+        state = State.ASKING_CLUSTER;
         stopTimer();
         if (owner.usesWhatConflictsWith(asked)) {
             owner.revealUses();
@@ -173,13 +185,13 @@ final class LeaseAsk implements LeaseTicket.Receiver {
                 asked.cached() && cached.isWorthCaching(LeaseLine.Key.of(asked)),
                 0);
         LeaseTicket next = new LeaseTicket(keeper, request, waitMillisLeft(), owner.label, this);
-        isLate = true;
+        hasSpentWaitTime = true;
         ticket = next;
         next.ask();
     }
 
     private long waitMillisLeft() {
-        if (!isLate || asked.waitMillis() == 0) {
+        if (!hasSpentWaitTime || asked.waitMillis() == 0) {
             return asked.waitMillis();
         }
         return Math.max(1, asked.waitMillis() - TimeUnit.NANOSECONDS.toMillis(context.nanoTime() - startNanos));
@@ -200,14 +212,14 @@ final class LeaseAsk implements LeaseTicket.Receiver {
         if (lease.grantedAs() == Caching.NONE) {
             owner.holds(lease);
             context.lock().later(() -> granted.complete(lease));
-            done();
+            finish();
             return;
         }
         LeaseLine.Key key = LeaseLine.Key.of(asked);
         if (lease.grantedAs() == Caching.CACHED) {
             use(cached.keep(key, lease));
-            cached.line(key).advance(); // a line for which this call did not ask may have waited for the same lease
-        } else {
+            cached.line(key).advance(); // calls may wait locally for this lease, even if this one did not
+        } else { // recalled before the grant arrived, so it serves this use only
             CachedLease recalled = new CachedLease(cached, lease, null);
             use(recalled);
             cached.contention.note(key, false);
@@ -220,7 +232,7 @@ final class LeaseAsk implements LeaseTicket.Receiver {
         LeaseCommand.Acquire sent = ticket == null ? asked : ticket.request();
         boolean isTimeOut = refused.code() == ErrorCode.LOCK_TIMEOUT;
         if (isTimeOut && sent.waitMillis() == 0 && asked.waitMillis() > 0) {
-            owner.revealUses();
+            owner.revealUses(); // the try without a wait has failed
             askTheCluster();
         } else if ((isTimeOut && asked.waitMillis() > 0) || !repeats().after(refused)) {
             fail(Errors.of(readable(refused)));
@@ -256,8 +268,8 @@ final class LeaseAsk implements LeaseTicket.Receiver {
 
     @Override
     public void failed(WhatnotException why) {
-        if (line != null) {
-            line.disband();
+        if (localQueue != null) {
+            localQueue.disband();
         }
         fail(why);
     }
@@ -270,23 +282,23 @@ final class LeaseAsk implements LeaseTicket.Receiver {
             if (ticket != null) {
                 ticket.takeBack();
             }
-            done();
+            finish();
         }
     }
 
     private void fail(WhatnotException why) {
         context.lock().later(() -> granted.completeExceptionally(why));
-        done();
+        finish();
     }
 
-    private void done() {
+    private void finish() {
         state = State.DONE;
         stopTimer();
         if (repeats != null) {
             repeats.stop();
         }
         owner.stopsAsking(this);
-        leaveLine();
+        leaveLocalQueue();
     }
 
     private void stopTimer() {
@@ -295,9 +307,9 @@ final class LeaseAsk implements LeaseTicket.Receiver {
         }
     }
 
-    private void leaveLine() {
-        LeaseLine left = line;
-        line = null;
+    private void leaveLocalQueue() {
+        LeaseLine left = localQueue;
+        localQueue = null;
         if (left != null) {
             left.remove(this);
             left.advance();

@@ -46,7 +46,7 @@ public final class LeaseKeeper {
         this.context = context;
         this.sessions = new SessionKeeper(context, wire, view, wallClock, new SessionEvents());
         this.cached = new CachedLeases(context);
-        this.uses = new UsesInChanges(cached);
+        this.uses = new CachedLeaseGuard(cached);
     }
 
     public ClientContext context() {

@@ -80,7 +80,9 @@ final class RepeatedCommand implements CallHandler {
         attempt = null;
         boolean isRepeated = answered != null
                 && answer.result() instanceof Refused refused
-                && (answered.clearUp(refused) ? repeats().repeat() : repeats().after(refused));
+                && (answered.revealIfOwn(refused)
+                        ? repeats().repeat()
+                        : repeats().after(refused));
         if (answered != null) {
             answered.end(false);
         }

@@ -13,8 +13,8 @@ public interface Uses {
         /** The command to send. */
         Command command();
 
-        /** Whether a lock that refused the command may belong to its own owner. If so, tells the cluster. */
-        boolean clearUp(Refused refused);
+        /** Whether the command's own owner may hold the lock that refused it. If so, reveals that owner's uses for a retry. */
+        boolean revealIfOwn(Refused refused);
 
         /** Ends the attempt. If the command may still take effect, no other use of its leases begins. */
         void end(boolean mayStillApply);

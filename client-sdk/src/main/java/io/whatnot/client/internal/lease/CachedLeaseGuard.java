@@ -21,14 +21,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a change under a use behave as under an ordinary lease. The cluster knows only the cached lease, which has an owner of its
- * own. So the client refuses a change that names a closed use, and sends a change of the use's owner as one of the lease's owner.
- * Guarded by the client lock.
+ * Checks the writes of threads that share a cached lease. Guarded by the client lock.
+ *
+ * <p>The cluster sees one long lease, while the application sees many short ones: a {@link LeaseUse} for each acquire and
+ * close. So the cluster can't tell that thread A has closed its use and thread B has the lease now. If A still writes, this
+ * class refuses that in the client. The cluster does not know B either, because a cached lease has an owner of its own. B's
+ * use is <i>hidden</i> until the client {@linkplain LeaseUse#reveal reveals} it, which usually ends the caching.
+ * These rules apply to each attempt to send a command:
+ *
+ * <ul>
+ *   <li>A cached lease that the command names must stand for an open use, or the command fails with STALE_TOKEN. If
+ *       another owner also uses that lease, it fails with LOCKED.
+ *   <li>In a transaction, the comparison "this lease is held" is false if the use has ended.
+ *   <li>If the sender has a hidden exclusive use, the command is sent as the owner of that cached lease. Otherwise the
+ *       sender's own lock would block it.
+ *   <li>The uses that the command relies on are <i>pinned</i>: their close waits until the attempt ends.
+ * </ul>
  */
-final class UsesInChanges implements Uses {
+final class CachedLeaseGuard implements Uses {
     private final CachedLeases cached;
 
-    UsesInChanges(CachedLeases cached) {
+    CachedLeaseGuard(CachedLeases cached) {
         this.cached = cached;
     }
 
@@ -40,38 +53,38 @@ final class UsesInChanges implements Uses {
     @Override
     public Attempt begin(String owner, Command command, NamedLeases leases) {
         if (cached.isEmpty()) {
-            return new Change(owner, command, List.of(), List.of());
+            return new GuardedAttempt(owner, command, List.of(), List.of());
         }
         OwnerState sender = cached.owners.find(owner);
-        List<LeaseUse> relied = new ArrayList<>(1);
+        List<LeaseUse> pinned = new ArrayList<>(1);
         for (LeaseId id : leases.ids()) {
             CachedLease lease = cached.find(id);
             if (lease != null) {
-                relied.add(named(lease, id, sender));
+                pinned.add(requireWritableUse(lease, id, sender));
             }
         }
-        Command sent =
-                command instanceof Transaction transaction ? withComparedUses(transaction, sender, relied) : command;
-        LeaseUse own = sender == null ? null : exclusiveUse(sender, command);
-        if (own != null) {
-            relied.add(own);
+        Command sent = command instanceof Transaction transaction ? checkHeld(transaction, sender, pinned) : command;
+        LeaseUse sendersUse = sender == null ? null : hiddenExclusiveUse(sender, command);
+        if (sendersUse != null) {
+            pinned.add(sendersUse);
         }
-        List<LeaseUse> unknown = new ArrayList<>(0);
-        relied.forEach(use -> addIfNotRevealed(use.owner, unknown));
+        List<LeaseUse> unrevealed = new ArrayList<>(0);
+        pinned.forEach(use -> addIfNotRevealed(use.owner, unrevealed));
         if (sender != null) {
-            addIfNotRevealed(sender, unknown);
+            addIfNotRevealed(sender, unrevealed);
         }
-        relied.forEach(LeaseUse::callBegins);
-        return new Change(
-                own == null
+        pinned.forEach(LeaseUse::callBegins);
+        return new GuardedAttempt(
+                sendersUse == null
                         ? owner
-                        : LeaseCommand.ownerOfCached(own.lease().held.id()),
+                        : LeaseCommand.ownerOfCached(sendersUse.lease().held.id()),
                 sent,
-                relied,
-                unknown);
+                pinned,
+                unrevealed);
     }
 
-    private static LeaseUse named(CachedLease lease, LeaseId id, @Nullable OwnerState sender) {
+    /** Returns the use behind a lease that the command names. Throws unless the command may write under it. */
+    private static LeaseUse requireWritableUse(CachedLease lease, LeaseId id, @Nullable OwnerState sender) {
         LeaseUse use = openUse(lease, id, sender);
         if (use == null) {
             throw new WhatnotException(
@@ -95,18 +108,21 @@ final class UsesInChanges implements Uses {
         return use;
     }
 
-    /** The use that an id stands for; null if that has ended. The object that a use has handed out stands for that use. */
+    /** The open use that an id stands for; null if it has ended. The uses' ids are equal, so the object's identity selects the use. */
     private static @Nullable LeaseUse openUse(CachedLease lease, LeaseId id, @Nullable OwnerState sender) {
         for (LeaseUse use : lease.uses()) {
             if (use.hasHandedOut(id)) {
                 return use.isRunning() ? use : null;
             }
         }
-        return lease.endedIds.contains(id) ? null : useOfACopy(lease, sender);
+        return lease.endedIds.contains(id) ? null : useOfCopiedId(lease, sender);
     }
 
-    /** A copy of the id stands for the sender's own use, or else for the only use that it can have come from. */
-    private static @Nullable LeaseUse useOfACopy(CachedLease lease, @Nullable OwnerState sender) {
+    /**
+     * Resolves an id object that no use has returned, such as a parsed one. It stands for the sender's open use, or else
+     * for the oldest open use. In the second case, this throws if the id may have been copied from a use that has ended.
+     */
+    private static @Nullable LeaseUse useOfCopiedId(CachedLease lease, @Nullable OwnerState sender) {
         List<LeaseUse> open = lease.uses().stream().filter(LeaseUse::isRunning).toList();
         for (LeaseUse use : open) {
             if (use.owner == sender) {
@@ -127,25 +143,25 @@ final class UsesInChanges implements Uses {
         return open.get(0);
     }
 
-    /** The cluster would say that a closed use is held. So its comparison gets an id that no lease has. */
-    private Transaction withComparedUses(Transaction asked, @Nullable OwnerState sender, List<LeaseUse> relied) {
-        List<Compare> compares = new ArrayList<>(asked.compares());
+    /** The cluster would report a closed use as held. So its comparison gets an id that no lease has, and is false. */
+    private Transaction checkHeld(Transaction original, @Nullable OwnerState sender, List<LeaseUse> pinned) {
+        List<Compare> compares = new ArrayList<>(original.compares());
         for (int i = 0; i < compares.size(); i++) {
             if (compares.get(i) instanceof Compare.Held held) {
                 CachedLease lease = cached.find(held.lease());
                 LeaseUse use = lease == null ? null : openUse(lease, held.lease(), sender);
                 if (use != null) {
-                    relied.add(use);
+                    pinned.add(use);
                 } else if (lease != null) {
                     compares.set(i, new Compare.Held(new LeaseId(held.lease().session(), Long.MAX_VALUE)));
                 }
             }
         }
-        return new Transaction(asked.namespace(), compares, asked.then(), asked.otherwise());
+        return new Transaction(original.namespace(), compares, original.then(), original.otherwise());
     }
 
-    /** The owner's use that the change most probably needs: the latest that covers its path, or else the latest. */
-    private static @Nullable LeaseUse exclusiveUse(OwnerState owner, Command command) {
+    /** Among the owner's hidden exclusive uses, the latest that covers the command's path, or else the latest. */
+    private static @Nullable LeaseUse hiddenExclusiveUse(OwnerState owner, Command command) {
         LeaseUse best = null;
         for (LeaseUse use : owner.uses()) {
             if (use.isRunning()
@@ -173,31 +189,32 @@ final class UsesInChanges implements Uses {
     }
 
     /**
-     * @param unknown the uses of the owners that the cluster may take for several, because it has not seen them all. They may end
-     *     before the answer comes
+     * @param unrevealed all uses of the sender and of the pinned uses' owners, for each of these owners with a use that is not
+     *     revealed yet. The cluster takes such an owner for several, so its own lock can block the command. These uses may
+     *     end before the answer comes
      */
-    private record Change(String owner, Command command, List<LeaseUse> relied, List<LeaseUse> unknown)
+    private record GuardedAttempt(String owner, Command command, List<LeaseUse> pinned, List<LeaseUse> unrevealed)
             implements Attempt {
         @Override
-        public boolean clearUp(Refused refused) {
-            boolean mayBeItsOwn = refused.code() == ErrorCode.LOCKED
+        public boolean revealIfOwn(Refused refused) {
+            boolean mayBeSelfBlocked = refused.code() == ErrorCode.LOCKED
                     && refused.detail() instanceof Detail.Blocked blocked
-                    && blocked.blockers().stream().anyMatch(by -> isOfAnUnknownOwner(by.id(), by.owner()));
-            if (mayBeItsOwn) {
-                unknown.forEach(use -> use.owner.revealUses());
+                    && blocked.blockers().stream().anyMatch(by -> isOfUnrevealedOwner(by.id(), by.owner()));
+            if (mayBeSelfBlocked) {
+                unrevealed.forEach(use -> use.owner.revealUses());
             }
-            return mayBeItsOwn;
+            return mayBeSelfBlocked;
         }
 
-        private boolean isOfAnUnknownOwner(LeaseId lease, String label) {
-            return unknown.stream()
+        private boolean isOfUnrevealedOwner(LeaseId lease, String label) {
+            return unrevealed.stream()
                     .anyMatch(use -> use.lease().held.id().session() == lease.session()
                             && (use.lease().held.id().equals(lease) || use.owner.label.equals(label)));
         }
 
         @Override
         public void end(boolean mayStillApply) {
-            for (LeaseUse use : relied) {
+            for (LeaseUse use : pinned) {
                 if (mayStillApply) {
                     use.lease().retire();
                 }
