@@ -25,9 +25,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ephemeral element that names this client as a writer of a cache. If it ends with its session, all readers drop the cache. So the
- * client has one during its changes, and deletes it soon after the last, unless it makes changes that it does not announce.
- * Guarded by the client lock.
+ * Protects the readers of a coherent cache from a writer that dies. Guarded by the client lock.
+ *
+ * <p>A writer first changes the data, and then invalidates the keys. If it dies in between, no reader learns which keys are
+ * stale. So the client <i>registers</i> before a change: it puts an ephemeral element below {@link CachePaths#WRITERS}. If
+ * that element ends with its session, all readers drop the whole cache. An invalidation puts its keys into the same element.
+ *
+ * <p>The client needs an element while a change runs, or all the time if it {@linkplain #stay makes unannounced changes}. A timer
+ * puts the element again while it is needed, and deletes it soon afterwards. An element is in one of three states:
+ *
+ * <ul>
+ *   <li>Unconfirmed: it is {@code current}, but no put of it has been answered with success.
+ *   <li>Confirmed: it is {@code current}, and has a session. It counts only while the client can prove that this session lives.
+ *   <li>Obsolete: its session is over for the client, or no change needs it. The client deletes it, so that readers don't
+ *       drop the cache without need. But while an element is needed, the client first waits for a confirmed successor.
+ * </ul>
  */
 public final class Registration {
     /** A busy writer keeps its element, and so saves two commands for each change. */
@@ -35,24 +47,24 @@ public final class Registration {
 
     private static final long CHECK_MILLIS = 250;
 
-    /** During a long change it puts the element again, because somebody may have deleted a tree around it. */
+    /** During a long change the client puts the element again, because a delete of a subtree may have removed it. */
     private static final long REFRESH_MILLIS = 3_000;
 
-    /** The same two times for a client that only stays registered. It may do so for hundreds of caches. */
+    /** The longer intervals for a client that stays registered without a running change, perhaps for hundreds of caches. */
     private static final long QUIET_CHECK_MILLIS = 1_000;
 
     private static final long QUIET_REFRESH_MILLIS = 30_000;
 
-    /** Each refusal is logged, and rights seldom change. */
+    /** The pause after PERMISSION_DENIED. Each refusal is logged, and rights seldom change. */
     private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     /**
      * An element that may exist. Each has a new path, so that no late request can delete a later one, or take it over.
      *
-     * @param endedBefore how many sessions had ended before it
+     * @param sessionsEnded how many of the client's sessions had ended when it was created. A higher count makes it obsolete
      * @param session 0 until the cluster has confirmed it
      */
-    private record Element(AbsolutePath path, long endedBefore, long session, long epoch, long putNanos) {}
+    private record Element(AbsolutePath path, long sessionsEnded, long session, long epoch, long putNanos) {}
 
     public final CachePaths cache;
     private final Writing client;
@@ -60,7 +72,7 @@ public final class Registration {
     private final RestartableTimer nextCheck;
     private @Nullable Element current;
 
-    /** Earlier elements, which would make the readers drop the cache without need. */
+    /** The paths of the obsolete elements that are not deleted yet. */
     private final Set<AbsolutePath> obsolete = new LinkedHashSet<>();
 
     private @Nullable Attempt registering;
@@ -68,9 +80,9 @@ public final class Registration {
     private boolean isDeleting;
 
     /** The changes of the data that have begun, and whose keys are not invalidated yet. */
-    private int changes;
+    private int runningChanges;
 
-    /** Whether a change may be running at any time. Any thread may read it. */
+    /** Whether the client makes unannounced changes, so that one may be running at any time. Any thread may read it. */
     volatile boolean stays;
 
     private long idleSinceNanos;
@@ -87,25 +99,25 @@ public final class Registration {
         return cache.resolve(CachePaths.WRITERS + "/" + Long.toHexString(id));
     }
 
-    /** Keeps the client registered, or lets it withdraw. */
+    /** Keeps the client registered even without an announced change, or ends that. */
     public void stay(boolean wanted) {
         stays = wanted && !client.hasLeft;
         checkLater();
     }
 
     void changeBegins() {
-        changes++;
+        runningChanges++;
         checkLater();
     }
 
     void changeEnds() {
-        changes--;
+        runningChanges--;
         idleSinceNanos = context.nanoTime();
     }
 
     /** Whether the element exists, and the client can prove that its session does. */
     boolean isConfirmed() {
-        retireIfSessionEnded();
+        markObsoleteIfSessionEnded();
         return current != null && current.session != 0 && client.sessions.isProven(current.session, current.epoch);
     }
 
@@ -114,20 +126,20 @@ public final class Registration {
         return isConfirmed() && !client.sessions.awaitsConfirmation();
     }
 
-    /** Whether it has nothing in the cluster, and needs nothing. */
+    /** Whether the client has no element for this cache, and needs none. */
     boolean isGone() {
         return !isNeeded() && current == null && obsolete.isEmpty();
     }
 
     private boolean isNeeded() {
-        return changes > 0 || stays;
+        return runningChanges > 0 || stays;
     }
 
     // ---- putting
 
-    /** The command that registers the client, and tells the readers these keys. Pass its success to {@link #wasPut}. */
+    /** The command that registers the client, and invalidates these keys. Pass its success to {@link #wasPut}. */
     ElementCommand.Put put(CacheKeys keys) {
-        retireIfSessionEnded();
+        markObsoleteIfSessionEnded();
         if (current == null) {
             current = new Element(pathOf(cache, context.random().nextLong()), client.sessions.endedCount(), 0, 0, 0);
         }
@@ -137,10 +149,10 @@ public final class Registration {
     }
 
     void wasPut(ElementCommand.Put put, Revision at) {
-        retireIfSessionEnded();
+        markObsoleteIfSessionEnded();
         ClientSession session = client.sessions.current();
         if (current != null && session != null && current.path.equals(put.path())) {
-            current = new Element(current.path, current.endedBefore, session.id(), at.epoch(), context.nanoTime());
+            current = new Element(current.path, current.sessionsEnded, session.id(), at.epoch(), context.nanoTime());
         } else {
             obsolete.add(put.path());
         }
@@ -172,7 +184,7 @@ public final class Registration {
         return attempt.done;
     }
 
-    /** Puts the element until that has happened in a session that goes on. An answer can follow its time-out. */
+    /** Repeats the put until it succeeds in a session that is not about to end. An answer can arrive after the time-out. */
     private final class Attempt {
         final CompletableFuture<Void> done = new CompletableFuture<>();
         private final Deadlines deadlines = Deadlines.at(context.requestDeadline());
@@ -219,34 +231,34 @@ public final class Registration {
             if (this == registering) {
                 registering = null;
                 pauseAfter(why);
-                WhatnotException told = client.hasLeft ? why : explained(why);
-                context.lock().later(() -> done.completeExceptionally(told));
+                WhatnotException failure = client.hasLeft ? why : explained(why);
+                context.lock().later(() -> done.completeExceptionally(failure));
             }
         }
     }
 
     private WhatnotException explained(WhatnotException why) {
-        WhatnotException told = new WhatnotException(
+        WhatnotException failure = new WhatnotException(
                 why.code(),
                 Outcome.NOT_APPLIED,
                 "this process could not register as a writer of " + cache + ": " + why.explanation(),
                 why.detail());
-        told.initCause(why);
-        return told;
+        failure.initCause(why);
+        return failure;
     }
 
     // ---- keeping and deleting
 
-    /** A running change needs a new element if the session has ended, or the cluster has lost its memory. */
+    /** The timer. A running change needs a new element if the session has ended, or the cluster has lost its state. */
     private void check() {
         checkLater();
         if (isNeeded()) {
-            long refreshMillis = changes > 0 ? REFRESH_MILLIS : QUIET_REFRESH_MILLIS;
+            long refreshMillis = runningChanges > 0 ? REFRESH_MILLIS : QUIET_REFRESH_MILLIS;
             if (!isConfirmed() || millisSince(Objects.requireNonNull(current).putNanos) >= refreshMillis) {
                 register();
             }
         } else if (obsolete.isEmpty() && registering == null && millisSince(idleSinceNanos) >= IDLE_MILLIS) {
-            retire();
+            markObsolete();
         }
         deleteObsolete();
     }
@@ -257,7 +269,7 @@ public final class Registration {
 
     private void checkLater() {
         if (!isGone() && !client.hasLeft) {
-            nextCheck.startIfStopped(stays && changes == 0 ? QUIET_CHECK_MILLIS : CHECK_MILLIS);
+            nextCheck.startIfStopped(stays && runningChanges == 0 ? QUIET_CHECK_MILLIS : CHECK_MILLIS);
         }
     }
 
@@ -268,23 +280,23 @@ public final class Registration {
         }
     }
 
-    private void retireIfSessionEnded() {
-        if (current != null && current.endedBefore != client.sessions.endedCount()) {
-            retire();
+    private void markObsoleteIfSessionEnded() {
+        if (current != null && current.sessionsEnded != client.sessions.endedCount()) {
+            markObsolete();
         }
     }
 
-    private void retire() {
+    private void markObsolete() {
         if (current != null) {
             obsolete.add(current.path);
             current = null;
         }
     }
 
-    /** An old element covers the running changes until there is a new one. */
+    /** Deletes one element at a time. An obsolete element still protects the running changes until a new one is confirmed. */
     private void deleteObsolete() {
         if (obsolete.isEmpty()) {
-            tellCleanedUp();
+            completeCleanUp();
         } else if (!isDeleting && (!isNeeded() || isConfirmed())) {
             isDeleting = true;
             AbsolutePath path = obsolete.iterator().next();
@@ -295,7 +307,7 @@ public final class Registration {
     private void deleted(AbsolutePath path, Result result) {
         if (result instanceof Refused refused && !Writing.isMissing(refused)) {
             notDeleted(Errors.of(refused));
-            tellCleanedUp();
+            completeCleanUp();
         } else {
             isDeleting = false;
             obsolete.remove(path);
@@ -318,7 +330,7 @@ public final class Registration {
         return done;
     }
 
-    private void tellCleanedUp() {
+    private void completeCleanUp() {
         CompletableFuture<Void> done = cleanedUp;
         cleanedUp = null;
         if (done != null) {
@@ -326,9 +338,9 @@ public final class Registration {
         }
     }
 
-    /** The client has given up its session. Completes when closing that would not make the readers drop the cache. */
+    /** The client has given up its session. Completes when closing that session would not make the readers drop the cache. */
     public CompletableFuture<Void> handOver() {
-        retireIfSessionEnded();
+        markObsoleteIfSessionEnded();
         if (isNeeded()) {
             ensure();
         }
@@ -339,13 +351,13 @@ public final class Registration {
     CompletableFuture<Void> leave() {
         stays = false;
         nextCheck.stop();
-        if (changes > 0
+        if (runningChanges > 0
                 || client.sessions.cutOff() != null
                 || client.sessions.awaitsSession()
                 || client.sessions.isClosed()) {
             return CompletableFuture.completedFuture(null);
         }
-        retire();
+        markObsolete();
         return cleanUp();
     }
 }
