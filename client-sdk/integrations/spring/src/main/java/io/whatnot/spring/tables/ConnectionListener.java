@@ -13,17 +13,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees the statements of one borrowed connection, and the ends of its transactions. It evicts whenever a change may have been committed,
- * which includes failures and rollbacks, because some tables have no transactions. It goes by the connection and not by Spring's
- * transaction: a write in an {@code afterCommit} callback is committed only when that connection is reset.
+ * Evicts caches when SQL on one borrowed JDBC connection changes their tables. {@link ConnectionProxy}, {@link StatementProxy}
+ * and {@link CopyProxy} report the calls. A write goes through three steps, which with auto-commit all belong to one statement:
+ *
+ * <ol>
+ *   <li>Before the statement, the listener notes what it makes stale: Spring's caches in {@link PendingWrites}, and groups of
+ *       second-level caches in {@link PendingGroups}.
+ *   <li>Before the commit, it checks that the readers would learn of the change even if this process died. If not, it can
+ *       refuse the commit with an {@code SQLException}.
+ *   <li>After the commit, it evicts. If the outcome is unknown, the database may still commit after the eviction. So the
+ *       listener then also <i>hides</i> the entries, which keeps all processes from caching them for a while.
+ * </ol>
+ *
+ * <p>It evicts whenever a change may have been committed. That includes failures and rollbacks, because some tables have no
+ * transactions. It follows the connection and not Spring's transaction: a write in an {@code afterCommit} callback is committed
+ * only when that connection is reset.
  */
 final class ConnectionListener {
     /** The class of SQL states for a server that can't serve now. */
-    private static final String REFUSED = "57000";
+    private static final String SQL_STATE_REFUSED = "57000";
 
     private static final int SHOWN_MAX = 100;
 
-    private final TableCaches all;
+    private final TableCaches tableCaches;
     private final Connection connection;
     private final PendingWrites writes = new PendingWrites();
     private final PendingGroups groups = new PendingGroups();
@@ -35,18 +47,21 @@ final class ConnectionListener {
     /** Whether a statement such as BEGIN has run. Then auto-commit proves nothing. */
     private boolean mayIgnoreAutoCommit;
 
-    /** Whether its transaction has written before the tables were known. */
+    /** Whether the transaction wrote before {@link TableCaches#start}. Such a write counts for all caches with tables. */
     private boolean hasEarlyWrites;
 
     private boolean hasWrittenInTransaction;
+    /** Whether a write may commit after its call has returned, such as one that streams its results. */
     private boolean hasUnfinishedWrite;
+    /** Whether Spring's transaction has taken over the evictions of the current commit. */
     private boolean isHandedOver;
-    private boolean commitsBySwitch;
+    /** Whether the current call of {@code setAutoCommit} commits an open transaction. */
+    private boolean commitsByAutoCommit;
 
-    ConnectionListener(TableCaches all, Connection connection) {
-        this.all = all;
+    ConnectionListener(TableCaches tableCaches, Connection connection) {
+        this.tableCaches = tableCaches;
         this.connection = connection;
-        this.endOfUse = all.tenants.connectionOpened();
+        this.endOfUse = tableCaches.tenants.connectionOpened();
     }
 
     @Nullable
@@ -61,17 +76,17 @@ final class ConnectionListener {
 
     // ---- statements
 
-    /** The second-level cache that knows of the statement which this thread is preparing. */
+    /** The second-level cache whose own library is preparing a statement on this thread; null if there is none. */
     @Nullable
     SecondLevelCache sender() {
-        return all.sender();
+        return tableCaches.sender();
     }
 
     Effect effectOf(String sql, @Nullable SecondLevelCache sender) {
-        Effect effect = all.effectOf(sql, sender, connection);
+        Effect effect = tableCaches.effectOf(sql, sender, connection);
         if (effect.switchesContext()) {
             String withoutValues = sql.strip().replaceFirst("(?s)[=,].*", " ...");
-            all.tenants.suspect("of the statement \""
+            tableCaches.tenants.suspect("of the statement \""
                     + withoutValues.substring(0, Math.min(withoutValues.length(), SHOWN_MAX)) + "\"");
         }
         return effect;
@@ -101,7 +116,7 @@ final class ConnectionListener {
             if (beganNanos == null) {
                 beganNanos = System.nanoTime();
             }
-            all.activity().joins(this);
+            tableCaches.activity().joins(this);
         }
         hasWrittenInTransaction |= !isAutoCommit && effect.isWrite() && !effect.isEarlyWrite();
         boolean mayCommit = effect.mayCommit() || (isAutoCommit && effect.isWrite());
@@ -116,17 +131,17 @@ final class ConnectionListener {
                 writes.forget();
                 groups.end();
             }
-            throw failure(refusal, REFUSED);
+            throw failure(refusal, SQL_STATE_REFUSED);
         }
         return mayCommit;
     }
 
     private void noteReads(Effect effect, @Nullable Statement statement) throws SQLException {
-        Dependencies dependencies = all.dependencies();
+        Dependencies dependencies = tableCaches.dependencies();
         if (effect.read().isEmpty() || dependencies == null || statement == null) {
             return;
         }
-        ThreadActivity thread = all.activityIfAny();
+        ThreadActivity thread = tableCaches.activityIfAny();
         if (thread != null) {
             thread.hasRead(effect.read());
         }
@@ -139,15 +154,15 @@ final class ConnectionListener {
         }
     }
 
-    /** @param isUnfinished whether it may still be running, so that this method is called again */
+    /** @param isUnfinished whether the statement may still be running, so that this method is called again */
     void afterWrite(@Nullable Throwable failure, boolean isUnfinished) throws SQLException {
         hasUnfinishedWrite = isUnfinished;
         hideIf(UnknownOutcome.isIn(failure));
-        send("the statement has run", isUnfinished || beganNanos != null, failure == null);
+        evict("the statement has run", isUnfinished || beganNanos != null, failure == null);
     }
 
     /** A write has begun that can't commit before {@link #afterWrite}. */
-    void isUnfinished() {
+    void beginUnfinishedWrite() {
         hasUnfinishedWrite = true;
     }
 
@@ -158,9 +173,9 @@ final class ConnectionListener {
         if (method.equals("commit")) {
             beforeCommit();
         } else if (method.equals("setAutoCommit")) {
-            commitsBySwitch = Boolean.TRUE.equals(argument) && beganNanos != null;
+            commitsByAutoCommit = Boolean.TRUE.equals(argument) && beganNanos != null;
             try {
-                if (commitsBySwitch) {
+                if (commitsByAutoCommit) {
                     groups.beforeCommit();
                 }
             } catch (RuntimeException refusal) {
@@ -168,7 +183,7 @@ final class ConnectionListener {
                 Adapter.LOG.debug("a change is committed before its eviction", refusal);
             }
         } else if (method.equals("setSchema") || method.equals("setCatalog")) {
-            all.tenants.suspect("the application has called " + method + " on a connection");
+            tableCaches.tenants.suspect("the application has called " + method + " on a connection");
         }
     }
 
@@ -180,7 +195,7 @@ final class ConnectionListener {
             groups.beforeCommit();
             isHandedOver = !writes.isEmpty() && writes.checkOrHandOver();
         } catch (RuntimeException refusal) {
-            SQLException refused = failure(refusal, REFUSED);
+            SQLException refused = failure(refusal, SQL_STATE_REFUSED);
             try {
                 connection.rollback();
             } catch (SQLException e) {
@@ -198,29 +213,29 @@ final class ConnectionListener {
                 if (isHandedOver && !hasFailed) {
                     writes.forget();
                 }
-                send("the transaction has committed", hasFailed, !hasFailed);
+                evict("the transaction has committed", hasFailed, !hasFailed);
             }
             case "setAutoCommit" -> {
-                if (commitsBySwitch) {
+                if (commitsByAutoCommit) {
                     hideIf(UnknownOutcome.isIn(failure));
-                    send("the transaction has committed", hasFailed || mayIgnoreAutoCommit, !hasFailed);
+                    evict("the transaction has committed", hasFailed || mayIgnoreAutoCommit, !hasFailed);
                 }
             }
             case "rollback" -> {
                 if (argument == null) { // no savepoint
-                    send("the transaction has ended", hasFailed || mayIgnoreAutoCommit, false);
+                    evict("the transaction has ended", hasFailed || mayIgnoreAutoCommit, false);
                 }
             }
             case "close" -> {
                 endOfUse.run();
-                hideIf(hasUnfinishedWrite); // nobody has closed its statement
-                send("the connection is closed", false, false);
-                checkClosed();
+                hideIf(hasUnfinishedWrite); // the application has not closed the statement
+                evict("the connection is closed", false, false);
+                warnIfStillOpen();
             }
             case "abort" -> {
                 endOfUse.run();
                 hideIf(true); // another thread may be waiting for its commit
-                send("the connection is closed", false, false);
+                evict("the connection is closed", false, false);
             }
             default -> {}
         }
@@ -235,26 +250,27 @@ final class ConnectionListener {
     }
 
     /**
-     * @param mayGoOn whether the transaction may still be open
+     * @param after what has happened, for the message of a failure
+     * @param mayStillBeOpen whether the transaction may still be open. Its evictions then stay pending, and are sent again
      * @param throwsFailure false if the caller has a failure already, or is cleaning up. The client logs and repeats the eviction anyway
      */
-    private void send(String after, boolean mayGoOn, boolean throwsFailure) throws SQLException {
+    private void evict(String after, boolean mayStillBeOpen, boolean throwsFailure) throws SQLException {
         addEarlyWrites();
-        if (!mayGoOn) {
+        if (!mayStillBeOpen) {
             beganNanos = null;
             hasEarlyWrites = false;
-            ThreadActivity thread = all.activityIfAny();
+            ThreadActivity thread = tableCaches.activityIfAny();
             if (thread != null) {
-                thread.transactions();
+                thread.transactions(); // removes this transaction from the list
             }
         }
         try {
             try {
-                if (!(hasUnfinishedWrite && mayGoOn)) { // its mark must last until the commit
-                    groups.afterCommit(throwsFailure, mayGoOn);
+                if (!(hasUnfinishedWrite && mayStillBeOpen)) { // the groups must stay hidden until the commit
+                    groups.afterCommit(throwsFailure, mayStillBeOpen);
                 }
             } finally {
-                writes.send(after, mayGoOn);
+                writes.send(after, mayStillBeOpen);
             }
         } catch (RuntimeException e) {
             if (throwsFailure) {
@@ -265,10 +281,10 @@ final class ConnectionListener {
     }
 
     /** A data source that shares its connections may ignore their commit and close. */
-    private void checkClosed() {
+    private void warnIfStillOpen() {
         try {
             if (hasWrittenInTransaction && !connection.isClosed() && !connection.getAutoCommit()) {
-                all.warnOfHiddenCommits(connection);
+                tableCaches.warnOfHiddenCommits(connection);
             }
         } catch (SQLException e) {
             Adapter.LOG.debug("can't tell whether a connection is closed", e);
@@ -276,13 +292,13 @@ final class ConnectionListener {
         hasWrittenInTransaction = false;
     }
 
-    /** The start may have evicted before this transaction ends. */
+    /** The eviction at the start may have come before this transaction ends, so the transaction must evict again. */
     private void addEarlyWrites() {
-        Dependencies dependencies = all.dependencies();
+        Dependencies dependencies = tableCaches.dependencies();
         if (hasEarlyWrites && dependencies != null) {
             hasEarlyWrites = false;
             writes.add(dependencies.caches());
-            groups.add(all.allGroups());
+            groups.add(tableCaches.allGroups());
         }
     }
 

@@ -81,7 +81,7 @@ final class CopyProxy implements InvocationHandler {
         if (!mayCommit || operation == null) {
             return operation;
         }
-        listener.isUnfinished();
+        listener.beginUnfinishedWrite();
         return new CopyProxy(operation, listener, true).proxy();
     }
 
