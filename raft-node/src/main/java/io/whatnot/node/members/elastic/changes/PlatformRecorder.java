@@ -25,7 +25,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A leader's writes to the record. One is under way at a time, and each has all that the leader wants then. */
+/**
+ * Keeps the {@link ClusterRecord} up to date while this instance leads. One object serves one term.
+ *
+ * <p>A later takeover may know nothing but the record. So the record must name a voter before that can vote, and must have the longest
+ * ttl and the top revision before the leader relies on them. Each write also renews the leader's {@link Fence}, if there is one.
+ *
+ * <p>Callers only change what is wanted and mark a write as due. {@link #sync} runs one round at a time, and retries after a failure:
+ *
+ * <ol>
+ *   <li>Read the record. Don't write if it is from a later term or a newer generation. A newer generation also stops this replica.
+ *   <li>If a write is due, or the record is not of this term, replace it by compare-and-set with all that is wanted now.
+ *   <li>Renew the fence, unless it was closed and the store may have lost another generation's record ({@link LostWrites}).
+ * </ol>
+ */
 final class PlatformRecorder implements Recorder {
     private static final Logger LOG = LoggerFactory.getLogger(PlatformRecorder.class);
 
@@ -47,17 +60,19 @@ final class PlatformRecorder implements Recorder {
     /** 0 until the engine has named one; the record keeps its own until then. */
     private long wantedTtlMillis;
 
-    /** In the last write that succeeded, and in all since then, which may yet take effect. */
-    private Set<MemberId> certain = Set.of();
+    /** The voters in the last successful write and in every write since. A failed write may still take effect. */
+    private Set<MemberId> stored = Set.of();
 
+    /** The voters in this generation's record, as last read or written. */
     private List<MemberProcess> seen = List.of();
-    private List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
 
-    /** When the last write was sent that has succeeded. */
+    private List<CompletableFuture<Boolean>> awaitingWrite = new ArrayList<>();
+
+    /** When the last successful write was sent. */
     private long writtenAt;
 
-    private boolean isDue;
-    private boolean isBusy;
+    private boolean isWriteDue;
+    private boolean isSyncing;
     private boolean isClosed;
 
     PlatformRecorder(
@@ -97,8 +112,8 @@ final class PlatformRecorder implements Recorder {
         boolean isSame = wanted != null && fencesOf(wanted).equals(fencesOf(voters));
         wanted = voters;
         if (!isSame) {
-            isDue = true;
-            visit();
+            isWriteDue = true;
+            sync();
         }
     }
 
@@ -112,7 +127,7 @@ final class PlatformRecorder implements Recorder {
 
     @Override
     public boolean lists(MemberId member) {
-        return certain.contains(member) && wanted != null && idsOf(wanted).contains(member);
+        return stored.contains(member) && wanted != null && idsOf(wanted).contains(member);
     }
 
     @Override
@@ -133,26 +148,27 @@ final class PlatformRecorder implements Recorder {
 
     private CompletableFuture<Boolean> nextWrite() {
         CompletableFuture<Boolean> written = new CompletableFuture<>();
-        waiting.add(written);
-        isDue = true;
-        visit();
+        awaitingWrite.add(written);
+        isWriteDue = true;
+        sync();
         return written;
     }
 
     @Override
     public void lookForRival() {
-        visit();
+        sync();
     }
 
     @Override
     public void renewIfDue() {
         Fence fence = self.fence();
+        // While another generation may serve, a write may not renew the fence. So count from the last write.
         long age = lostWrites.doubtMillis() > 0 ? loop.now() - writtenAt : fence.ageMillis();
-        if (!isBusy
+        if (!isSyncing
                 && ((fence.exists() && age >= fence.renewalMillis())
                         || self.soleHolder().needsCorrection())) {
-            isDue = true;
-            visit();
+            isWriteDue = true;
+            sync();
         }
     }
 
@@ -162,18 +178,18 @@ final class PlatformRecorder implements Recorder {
     }
 
     /** Reads the record, and writes it if that is due, or if it is not this leader's. */
-    private void visit() {
-        if (isBusy || isClosed || wanted == null) {
+    private void sync() {
+        if (isSyncing || isClosed || wanted == null) {
             return;
         }
-        isBusy = true;
-        records.read().thenCompose(this::write).whenComplete((isCurrent, failure) -> {
+        isSyncing = true;
+        records.read().thenCompose(this::writeIfNeeded).whenComplete((isCurrent, failure) -> {
             if (failure == null && isCurrent) {
                 trouble.isOver();
-                isBusy = false;
+                isSyncing = false;
                 changed.run();
-                if (isDue) {
-                    visit();
+                if (isWriteDue) {
+                    sync();
                 }
                 return;
             }
@@ -181,84 +197,85 @@ final class PlatformRecorder implements Recorder {
                 trouble.is(Loop.reason(failure));
                 self.fence().failed(Loop.reason(failure));
             }
-            refuseWaiting();
+            failAwaitingWrite();
             loop.after(RETRY_MILLIS, () -> {
-                isBusy = false;
-                visit();
+                isSyncing = false;
+                sync();
             });
         });
     }
 
-    private CompletableFuture<Boolean> write(Records.Read read) {
+    private CompletableFuture<Boolean> writeIfNeeded(Records.Read read) {
         ClusterRecord old = read.record();
-        if (isClosed || (old != null && isOutranked(old))) {
+        if (isClosed || (old != null && yieldsTo(old))) {
             return CompletableFuture.completedFuture(false);
         }
         boolean isOurs = old != null && old.generation().isGroupOf(generation);
         if (isOurs) {
             seen = Objects.requireNonNull(old).voters();
         }
-        if (!isDue && isOurs && Objects.requireNonNull(old).term() == term) {
+        if (!isWriteDue && isOurs && Objects.requireNonNull(old).term() == term) {
             return CompletableFuture.completedFuture(true);
         }
         lostWrites.saw(read);
         ClusterRecord next = next(old, isOurs);
-        List<CompletableFuture<Boolean>> covered = waiting;
-        waiting = new ArrayList<>();
-        isDue = false;
-        certain = Set.copyOf(Sets.intersection(certain, idsOf(next.voters())));
+        List<CompletableFuture<Boolean>> covered = awaitingWrite;
+        awaitingWrite = new ArrayList<>();
+        isWriteDue = false;
+        stored = Set.copyOf(Sets.intersection(stored, idsOf(next.voters())));
         long sentAt = loop.now();
-        boolean isOpen = !self.fence().exists() || self.fence().leftMillis() > 0;
+        boolean wasFenceOpen = !self.fence().exists() || self.fence().leftMillis() > 0;
         CompletableFuture<Boolean> written = records.replace(read, next).thenCompose(isWritten -> {
             lostWrites.written(isWritten);
-            return isWritten && !isOpen && !next.isDoubted() && records.mayGoBack()
-                    ? confirm()
+            return isWritten && !wasFenceOpen && !next.isDoubted() && records.mayGoBack()
+                    ? rereadAfterWrite()
                     : CompletableFuture.completedFuture(isWritten);
         });
         return written.whenComplete((isWritten, failure) -> {
-            boolean isKept = failure == null && isWritten && !isClosed;
-            if (isKept) {
-                renew(sentAt, isOpen || (!next.isDoubted() && lostWrites.doubtMillis() == 0));
+            boolean hasSucceeded = failure == null && isWritten && !isClosed;
+            if (hasSucceeded) {
+                noteWritten(sentAt, wasFenceOpen || (!next.isDoubted() && lostWrites.doubtMillis() == 0));
                 self.soleHolder().recorded(next.hasSoleHolder());
-                certain = idsOf(next.voters());
+                stored = idsOf(next.voters());
                 seen = next.voters();
             } else {
-                isDue = true;
+                isWriteDue = true;
             }
-            covered.forEach(each -> each.complete(isKept));
+            covered.forEach(each -> each.complete(hasSucceeded));
         });
     }
 
     /** The store may have failed over between the read and the write. Only another read shows that. */
-    private CompletableFuture<Boolean> confirm() {
+    private CompletableFuture<Boolean> rereadAfterWrite() {
         return records.read().thenApply(read -> {
             lostWrites.saw(read);
             return true;
         });
     }
 
-    private void renew(long sentAt, boolean counts) {
+    private void noteWritten(long sentAt, boolean renewsFence) {
         writtenAt = sentAt;
-        if (counts) {
+        if (renewsFence) {
             self.fence().renewed(sentAt);
         } else {
             self.fence().awaitsRival(lostWrites.doubtMillis());
         }
     }
 
-    private boolean isOutranked(ClusterRecord record) {
-        Generation its = record.generation();
-        if (its.isGroupOf(generation)) {
+    /** Whether a later term or a newer generation has written the record. Throws if another service uses its name. */
+    private boolean yieldsTo(ClusterRecord record) {
+        Generation theirs = record.generation();
+        if (theirs.isGroupOf(generation)) {
             if (record.term() > term) {
                 self.fence().failed("the record names a later term than this leader's, " + record.term());
             }
             return record.term() > term;
         }
-        if (its.clusterId() != generation.clusterId() && !record.service().equals(self.service())) {
+        if (theirs.clusterId() != generation.clusterId() && !record.service().equals(self.service())) {
             throw new IllegalStateException(
                     "its name is in use by " + record.service() + ". Give each service's cluster a name of its own");
         }
-        if (!Generations.isNewer(its, generation)) {
+        if (!Generations.isNewer(theirs, generation)) {
             return false; // the read is stale, or the record was deleted and written again by a former leader
         }
         LOG.warn("The record says that the cluster has gone on without this instance, which stops leading.");
@@ -289,15 +306,15 @@ final class PlatformRecorder implements Recorder {
                 lostWrites.doubtMillis() > 0);
     }
 
-    private void refuseWaiting() {
-        List<CompletableFuture<Boolean>> refused = waiting;
-        waiting = new ArrayList<>();
+    private void failAwaitingWrite() {
+        List<CompletableFuture<Boolean>> refused = awaitingWrite;
+        awaitingWrite = new ArrayList<>();
         refused.forEach(each -> each.complete(false));
     }
 
     @Override
     public void close() {
         isClosed = true;
-        refuseWaiting();
+        failAwaitingWrite();
     }
 }
