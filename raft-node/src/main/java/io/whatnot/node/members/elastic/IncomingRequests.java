@@ -8,7 +8,7 @@ import io.whatnot.node.members.elastic.base.OtherInstances;
 import io.whatnot.node.members.elastic.base.Report;
 import io.whatnot.node.members.elastic.base.RoundTrips;
 import io.whatnot.node.members.elastic.base.ThisInstance;
-import io.whatnot.node.members.elastic.changes.Steward;
+import io.whatnot.node.members.elastic.changes.Controller;
 import io.whatnot.node.members.elastic.search.NonceChecks;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
@@ -35,18 +35,22 @@ final class IncomingRequests {
     private final ThisInstance self;
     private final PeerPorts peerPorts;
     private final @Nullable NonceChecks nonces;
-    private final Supplier<Optional<Steward>> steward;
+    private final Supplier<Optional<Controller>> controller;
 
     private final AtomicInteger queued = new AtomicInteger();
     private boolean isClosed;
 
     IncomingRequests(
-            Loop loop, ThisInstance self, Platform platform, PeerPorts peerPorts, Supplier<Optional<Steward>> steward) {
+            Loop loop,
+            ThisInstance self,
+            Platform platform,
+            PeerPorts peerPorts,
+            Supplier<Optional<Controller>> controller) {
         this.loop = loop;
         this.self = self;
         this.peerPorts = peerPorts;
         this.nonces = platform instanceof Directory directory ? new NonceChecks(loop, self, directory) : null;
-        this.steward = steward;
+        this.controller = controller;
     }
 
     /** For any thread. */
@@ -79,7 +83,7 @@ final class IncomingRequests {
         }
         InstanceResponse.Builder response = InstanceResponse.newBuilder().setTableCheck(check);
         switch (request.getKindCase()) {
-            case CHECK_IN -> steward.get().ifPresent(leader -> checkIn(leader, request, response));
+            case CHECK_IN -> controller.get().ifPresent(leader -> checkIn(leader, request, response));
             case SEAL -> {
                 SealRequest seal = request.getSeal();
                 Generation ending = seal.hasGeneration() ? Messages.read(seal.getGeneration()) : null;
@@ -95,7 +99,7 @@ final class IncomingRequests {
         return response.setReport(Messages.of(self.report())).build();
     }
 
-    private void checkIn(Steward leader, InstanceRequest request, InstanceResponse.Builder response) {
+    private void checkIn(Controller leader, InstanceRequest request, InstanceResponse.Builder response) {
         Report report = Messages.read(request.getCheckIn());
         peerPorts.set(report.endpoint(), request.getPeerPort());
         leader.answer(report, response);

@@ -14,9 +14,9 @@ import io.whatnot.node.members.elastic.base.Records;
 import io.whatnot.node.members.elastic.base.Report;
 import io.whatnot.node.members.elastic.base.ThisInstance;
 import io.whatnot.node.members.elastic.base.Trouble;
+import io.whatnot.node.members.elastic.changes.Controller;
 import io.whatnot.node.members.elastic.changes.Deaths;
 import io.whatnot.node.members.elastic.changes.Departure;
-import io.whatnot.node.members.elastic.changes.Steward;
 import io.whatnot.node.members.elastic.health.Lookout;
 import io.whatnot.node.members.elastic.health.Vitals;
 import io.whatnot.node.members.elastic.health.Watchdog;
@@ -69,7 +69,7 @@ final class Participant {
     private final boolean hasOwnLeaveTime;
     private volatile long leaveMillis;
 
-    private @Nullable Steward steward;
+    private @Nullable Controller controller;
     private volatile @Nullable Departure departure;
     private boolean isClosed;
 
@@ -93,7 +93,7 @@ final class Participant {
         Fence fence = new Fence(loop, platform, records != null);
         this.self = new ThisInstance(loop, host, fence, Owner::new, random, service, endpoint, levelMax);
         this.others = new OtherInstances(loop, self, platform, calls, random);
-        this.requests = new IncomingRequests(loop, self, platform, calls.peerPorts(), this::inOffice);
+        this.requests = new IncomingRequests(loop, self, platform, calls.peerPorts(), this::controllerIfLeading);
         Duration trustedAfter = platform.trustedAfter().orElse(null);
         this.takeovers = () -> new Takeover(loop, self, others, records, trustedAfter, random);
         this.waiting = new Trouble(loop, problem -> LOG.warn("Waiting for cluster \"{}\": {}.", cluster, problem));
@@ -106,7 +106,7 @@ final class Participant {
         this.leaveMillis = hasOwnLeaveTime ? leaveMillis : LeaveTime.USUAL_MILLIS;
         this.deaths = new Deaths(loop, self, others);
         this.lookout = new Lookout(host);
-        this.vitals = new Vitals(loop, self, host, lookout, waiting, this::inOffice, this::changed);
+        this.vitals = new Vitals(loop, self, host, lookout, waiting, this::controllerIfLeading, this::changed);
         RecordProbe probe = new RecordProbe(loop, self, others, records);
         this.seeker = new Seeker(
                 loop,
@@ -232,23 +232,23 @@ final class Participant {
 
     private void changed() {
         seeker.wake();
-        inOffice().ifPresent(Steward::act);
+        controllerIfLeading().ifPresent(Controller::act);
     }
 
-    /** The steward, if this instance serves as the leader. */
-    private Optional<Steward> inOffice() {
-        if (steward != null && !steward.isInOffice()) {
-            steward.close();
-            steward = null;
+    /** The controller, if this instance serves as the leader. */
+    private Optional<Controller> controllerIfLeading() {
+        if (controller != null && !controller.isLeading()) {
+            controller.close();
+            controller = null;
         }
         Seat.Status status = self.status();
-        if (steward == null && self.replica() == Report.Replica.RUNNING && status.serves()) {
-            steward = new Steward(loop, self, others, records, deaths, status.term(), this::changed);
+        if (controller == null && self.replica() == Report.Replica.RUNNING && status.serves()) {
+            controller = new Controller(loop, self, others, records, deaths, status.term(), this::changed);
         }
-        if (steward == null && self.isLeaving() && self.hasSeat()) {
+        if (controller == null && self.isLeaving() && self.hasSeat()) {
             self.seat().pauseWrites(true); // if it is elected, it first has to learn who stays
         }
-        return Optional.ofNullable(steward);
+        return Optional.ofNullable(controller);
     }
 
     /** See {@link Departure#await}. */
@@ -259,7 +259,7 @@ final class Participant {
     private Departure departure() {
         if (departure == null) {
             LeaveTime time = new LeaveTime(loop.now(), leaveMillis);
-            departure = new Departure(loop, self, others, records, this::inOffice, time);
+            departure = new Departure(loop, self, others, records, this::controllerIfLeading, time);
             self.leave(time);
             changed();
         }
@@ -277,7 +277,7 @@ final class Participant {
                 })
                 .whenComplete((ended, failure) -> {
                     self.closeSeat();
-                    inOffice();
+                    controllerIfLeading();
                     vitals.stop();
                 });
     }
@@ -335,12 +335,13 @@ final class Participant {
             if (self.soleHolder().admits(session)) {
                 return true;
             }
-            loop.execute(() -> inOffice().ifPresent(leader -> leader.recorder().renewIfDue()));
+            loop.execute(() ->
+                    controllerIfLeading().ifPresent(leader -> leader.recorder().renewIfDue()));
             return false;
         }
 
-        private CompletableFuture<Boolean> keep(Function<Steward, CompletableFuture<Boolean>> how) {
-            return onLoop(() -> inOffice()
+        private CompletableFuture<Boolean> keep(Function<Controller, CompletableFuture<Boolean>> how) {
+            return onLoop(() -> controllerIfLeading()
                     .filter(it -> id.equals(self.id()))
                     .map(how)
                     .orElseGet(() -> CompletableFuture.completedFuture(false)));
@@ -376,7 +377,7 @@ final class Participant {
 
         @Override
         public CompletableFuture<String> found() {
-            return onLoop(() -> takeovers.get().order())
+            return onLoop(() -> takeovers.get().force())
                     .exceptionallyCompose(
                             failure -> CompletableFuture.failedFuture(new IllegalStateException(Loop.reason(failure))));
         }

@@ -2,7 +2,7 @@
  * Decides who is a member of an elastic cluster, and when a cluster begins or goes on without a majority.
  *
  * <p>Each {@link io.whatnot.node.members.elastic.Instance} has a {@code Seeker}, which checks in with the leader or searches for
- * one, and tries a {@code Takeover} if there is none. The leader also has a {@code Steward}, which changes the members.
+ * one, and tries a {@code Takeover} if there is none. The leader also has a {@code Controller}, which changes the members.
  * All of them run on one thread, the {@code Loop}, so they need no locks.
  *
  * <p>The packages are {@code search} for finding a leader, {@code changes} for changing the members, {@code takeover}, and {@code
@@ -10,7 +10,7 @@
  *
  * <h2>How the classes work together</h2>
  *
- * <p>Each instance checks in with the leader once a second ({@code Seeker}). The leader's {@code Steward} answers
+ * <p>Each instance checks in with the leader once a second ({@code Seeker}). The leader's {@code Controller} answers
  * whether it is to start or drop a replica, and executes the changes that {@code Plan} chooses, one at a time. Before
  * it promotes a learner, it lists it in the record ({@code PlatformRecorder}). So the record names all who can help to
  * commit. A leader can't write after a leader of a later term has.
@@ -23,7 +23,7 @@
  *
  * <p>An instance without a leader asks the members, and then those that the platform names ({@code Search}). If nobody
  * has a leader, {@code Takeover} gathers its {@code Knowledge}, and {@code TakeoverRules} decide whether a new <i>generation</i> may
- * begin. A {@code Succession} begins it:
+ * begin. A {@code TakeoverAttempt} begins it:
  *
  * <ol>
  *   <li>It <i>seals</i> the instances: each stops its replica for ever, and keeps its log.

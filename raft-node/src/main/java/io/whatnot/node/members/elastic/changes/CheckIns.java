@@ -284,7 +284,7 @@ public final class CheckIns {
                 || (!isGone(member)
                         && of(member)
                                 .filter(entry -> loop.now() - entry.followedAt
-                                        < Steward.CHECK_IN_MILLIS * 3 / 2 + entry.slackMillis())
+                                        < Controller.CHECK_IN_MILLIS * 3 / 2 + entry.slackMillis())
                                 .isPresent());
     }
 }

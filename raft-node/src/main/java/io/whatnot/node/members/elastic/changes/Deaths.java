@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class Deaths {
     private static final Logger LOG = LoggerFactory.getLogger(Deaths.class);
 
-    private static final long OVERDUE_MILLIS = Steward.CHECK_IN_MILLIS * 5 / 4;
+    private static final long OVERDUE_MILLIS = Controller.CHECK_IN_MILLIS * 5 / 4;
 
     /** A platform sees the end of a process within this time, unless the machine has failed. */
     private static final long LIKELY_MILLIS = 5_000;

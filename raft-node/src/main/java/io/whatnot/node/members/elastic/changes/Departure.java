@@ -34,7 +34,7 @@ public final class Departure {
     private final ThisInstance self;
     private final OtherInstances others;
     private final @Nullable Records records;
-    private final Supplier<Optional<Steward>> steward;
+    private final Supplier<Optional<Controller>> controller;
     private final LeaveTime time;
     /** From then on, the list has all instances that had begun to start before this departure. */
     private final long listIsFreshAt;
@@ -49,13 +49,13 @@ public final class Departure {
             ThisInstance self,
             OtherInstances others,
             @Nullable Records records,
-            Supplier<Optional<Steward>> steward,
+            Supplier<Optional<Controller>> controller,
             LeaveTime time) {
         this.loop = loop;
         this.self = self;
         this.others = others;
         this.records = records;
-        this.steward = steward;
+        this.controller = controller;
         this.time = time;
         this.extendedUntil = loop.now();
         Duration age = others.listAge();
@@ -78,7 +78,7 @@ public final class Departure {
 
     /** The last copy of the data stays for as long as a successor is getting it, and then has time for the hand-over. */
     private void endUnlessLastCopy(CompletableFuture<Boolean> over, long endsAt) {
-        boolean isLastCopy = steward.get().filter(Steward::awaitsCopy).isPresent();
+        boolean isLastCopy = controller.get().filter(Controller::awaitsCopy).isPresent();
         if (isLastCopy && !isOverdue) {
             isOverdue = true;
             LOG.warn(
@@ -111,7 +111,7 @@ public final class Departure {
         String why = hindrances();
         return "This instance could not leave its cluster within " + ReadableDuration.ofMillis(time.millis())
                 + ", so for the others its end is a crash. "
-                + (steward.get().isEmpty()
+                + (controller.get().isEmpty()
                         ? self.contact() == null ? "It reaches no leader. " : "The leader has not removed it. "
                         : "It still leads, and the changes that no other instance has are lost"
                                 + (why.isEmpty() ? "" : ": " + why) + ". ")
@@ -119,7 +119,7 @@ public final class Departure {
     }
 
     private String hindrances() {
-        return String.join("; ", steward.get().map(Steward::hindrances).orElse(List.of()));
+        return String.join("; ", controller.get().map(Controller::hindrances).orElse(List.of()));
     }
 
     private void check(CompletableFuture<Boolean> over) {
@@ -149,7 +149,7 @@ public final class Departure {
     }
 
     private boolean isNewcomer(String endpoint) {
-        return steward.get().filter(it -> it.isNewcomer(endpoint)).isPresent();
+        return controller.get().filter(it -> it.isNewcomer(endpoint)).isPresent();
     }
 
     /** Otherwise voters that leave would wait for this instance as long as the platform lists it. */
@@ -162,11 +162,11 @@ public final class Departure {
 
     /** The last voter serves the other instances until they have finished their work, and closed their sessions. */
     private boolean isFree() {
-        return steward.get().filter(it -> it.isLast() && !it.isNeeded()).isPresent();
+        return controller.get().filter(it -> it.isLast() && !it.isNeeded()).isPresent();
     }
 
     private boolean isLast() {
-        return steward.get().filter(Steward::isLast).isPresent();
+        return controller.get().filter(Controller::isLast).isPresent();
     }
 
     /**

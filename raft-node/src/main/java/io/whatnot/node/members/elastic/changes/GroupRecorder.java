@@ -76,7 +76,7 @@ final class GroupRecorder implements Recorder {
         long revision = self.topRevision();
         CompletableFuture<Boolean> kept = new CompletableFuture<>();
         Runnable check = () -> kept.complete(!isClosed && isKnownToAllMembers(revision));
-        loop.after(isKnownToAllMembers(revision) ? 0 : 5 * Steward.CHECK_IN_MILLIS / 2, check);
+        loop.after(isKnownToAllMembers(revision) ? 0 : 5 * Controller.CHECK_IN_MILLIS / 2, check);
         return kept;
     }
 

@@ -7,7 +7,7 @@ import io.whatnot.node.members.elastic.base.OtherInstances;
 import io.whatnot.node.members.elastic.base.Report;
 import io.whatnot.node.members.elastic.base.ThisInstance;
 import io.whatnot.node.members.elastic.base.Trouble;
-import io.whatnot.node.members.elastic.changes.Steward;
+import io.whatnot.node.members.elastic.changes.Controller;
 import io.whatnot.node.members.elastic.seat.Host;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -27,7 +27,7 @@ public final class Vitals {
     private final ThisInstance self;
     private final Host host;
     private final Trouble waiting;
-    private final Supplier<Optional<Steward>> steward;
+    private final Supplier<Optional<Controller>> controller;
     private final Runnable changed;
     private final Readiness readiness;
     private final Lookout lookout;
@@ -50,13 +50,13 @@ public final class Vitals {
             Host host,
             Lookout lookout,
             Trouble waiting,
-            Supplier<Optional<Steward>> steward,
+            Supplier<Optional<Controller>> controller,
             Runnable changed) {
         this.loop = loop;
         this.self = self;
         this.host = host;
         this.waiting = waiting;
-        this.steward = steward;
+        this.controller = controller;
         this.changed = changed;
         this.readiness = new Readiness(loop, self);
         this.lookout = lookout;
@@ -127,9 +127,9 @@ public final class Vitals {
             return;
         }
         int own = self.replica() == Report.Replica.NONE ? 0 : 1;
-        int copies = steward.get().map(Steward::copies).orElse(self.contact() == null ? own : leadersCopies);
+        int copies = controller.get().map(Controller::copies).orElse(self.contact() == null ? own : leadersCopies);
         String pause =
-                steward.get().isPresent() ? self.fence().whyClosed() : self.contact() == null ? "" : leadersPause;
+                controller.get().isPresent() ? self.fence().whyClosed() : self.contact() == null ? "" : leadersPause;
         condition = new Condition(readiness.problem(waiting.text()), self.failure(), watchdog.damage(), copies, pause);
     }
 

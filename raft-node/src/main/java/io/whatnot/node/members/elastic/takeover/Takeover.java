@@ -23,20 +23,30 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers what an instance without a leader can know, and begins a new generation when {@link TakeoverRules} allow it: the first one, or
- * one without the absent voters. One object serves one time without a leader. A {@link Succession} does the work.
+ * Founds a cluster, or continues one whose voters can't elect a leader. Raft alone does neither, so the instances begin a new
+ * <i>generation</i>: a new Raft group, without the absent voters. One object serves one period without a leader.
+ *
+ * <p>This class gathers the evidence, {@link TakeoverRules} decide, and a {@link TakeoverAttempt} acts. Much evidence is a duration,
+ * such as the time for which the record has not changed. So the search for a leader calls {@link #consider} again and again. Each call:
+ *
+ * <ol>
+ *   <li>notes the platform's list and record. It stops there if this instance has a leader, has just sealed for a takeover, or
+ *       can't hold a replica;
+ *   <li>asks the rules with the answers of a few instances, and, if the rules agree, again with the answers of all;
+ *   <li>if they still agree, runs an attempt.
+ * </ol>
  */
 public final class Takeover {
-    /** Voters that could elect a leader get this time for it. */
+    /** Voters that could elect a leader get this time for it. A gap this long between two rounds also restarts the waits. */
     public static final long LEADERLESS_MILLIS = 10_000;
 
-    /** With a record: how long an instance leaves the work to the one for which it has sealed. */
+    /** With a record: after sealing for a takeover, an instance starts no new one for this time. */
     private static final long YIELD_MILLIS = 1_500;
 
     /** An instance that sees a cluster work for this time, and does not reach it, is an outsider. */
     private static final long OUTSIDE_MILLIS = 10_000;
 
-    /** A takeover calls all instances. So the many without data leave it to those with data, for once to twice this time. */
+    /** A takeover calls all instances. So the many without data leave it to those with data, for one to two times this long. */
     private static final long DEFER_MILLIS = 5_000;
 
     private final Loop loop;
@@ -44,11 +54,11 @@ public final class Takeover {
     private final OtherInstances others;
     private final @Nullable Records records;
     private final ListWatch listWatch;
-    private final FenceWatch watch;
+    private final FenceWatch fenceWatch;
     private final KnownCopies copies;
     private final RandomGenerator random;
-    /** When anybody last had a leader, or the record began a generation. */
-    private long since;
+    /** When an instance last reported a leader, the record last showed a newer generation, or the waits were restarted. */
+    private long leaderlessSince;
 
     /** When too few voters for an election were last seen. */
     private long tooFewAt;
@@ -69,12 +79,12 @@ public final class Takeover {
         this.others = others;
         this.records = records;
         this.listWatch = new ListWatch(loop, trustedAfter);
-        this.watch = new FenceWatch(loop);
+        this.fenceWatch = new FenceWatch(loop);
         this.copies = new KnownCopies(loop);
         this.random = random;
-        this.since = loop.now();
-        this.tooFewAt = since;
-        this.consideredAt = since;
+        this.leaderlessSince = loop.now();
+        this.tooFewAt = leaderlessSince;
+        this.consideredAt = leaderlessSince;
     }
 
     public void heard(Report report) {
@@ -83,29 +93,29 @@ public final class Takeover {
 
     public void seesLeader() {
         defersUntil = null;
-        since = loop.now();
+        leaderlessSince = loop.now();
     }
 
     public void platformFailed() {
-        watch.platformFailed();
+        fenceWatch.platformFailed();
     }
 
     /**
      * Takes over if that is needed and allowed.
      *
-     * @param some the answers of the known voters, and of a few others
-     * @return empty if a generation has begun, or is about to
+     * @param sample the answers of the known voters, and of a few others
+     * @return the reason to wait; empty if a generation has begun or is about to, or this instance has nothing to do
      */
     public CompletableFuture<Optional<Wait>> consider(
-            Set<String> listed, Records.Read read, OtherInstances.Answers some) {
+            Set<String> listed, Records.Read read, OtherInstances.Answers sample) {
         if (loop.now() - consideredAt >= LEADERLESS_MILLIS) {
-            since = loop.now(); // this process or its platform stood still, and anything may have happened
-            watch.platformFailed();
+            leaderlessSince = loop.now(); // this process or its platform was paused, so the evidence has a gap
+            fenceWatch.platformFailed();
         }
         consideredAt = loop.now();
-        watch.saw(read);
+        fenceWatch.saw(read);
         ClusterRecord record = read.record();
-        if (record != null && heeds(record)) {
+        if (record != null && followRecord(record)) {
             return nothingToDo();
         }
         listWatch.saw(listed);
@@ -119,11 +129,11 @@ public final class Takeover {
         if (self.replica() == Report.Replica.NONE && !self.isWilling()) {
             return self.isLeaving() ? nothingToDo() : waits(Wait.indefinitely("no instance that answers has a leader"));
         }
-        ReachedInstances reached = ReachedInstances.of(self.report(), some);
+        ReachedInstances reached = ReachedInstances.of(self.report(), sample);
         if (isOutside(record, reached)) {
             self.seesClusterFromOutside();
         }
-        return new Attempt(listed, read).begin(reached);
+        return new Round(listed, read).begin(reached);
     }
 
     private static CompletableFuture<Optional<Wait>> nothingToDo() {
@@ -135,35 +145,36 @@ public final class Takeover {
     }
 
     /** The steps that follow one read of the list and the record. */
-    private final class Attempt {
+    private final class Round {
         private final Set<String> listed;
         private final Records.Read read;
         private final @Nullable ClusterRecord record;
         private final Proofs proofs = new Proofs(self, others);
 
-        Attempt(Set<String> listed, Records.Read read) {
+        Round(Set<String> listed, Records.Read read) {
             this.listed = listed;
             this.read = read;
             this.record = read.record();
         }
 
-        /** It calls all instances only if the answers of some allow a takeover. */
-        CompletableFuture<Optional<Wait>> begin(ReachedInstances some) {
-            return ifAllowed(some, () -> {
-                long deferMillis = deferMillis(some);
+        /** Calls all instances only if the answers of the sample allow a takeover. */
+        CompletableFuture<Optional<Wait>> begin(ReachedInstances sample) {
+            return ifAllowed(sample, () -> {
+                long deferMillis = deferMillis(sample);
                 if (deferMillis > 0) {
                     return waits(Wait.forMillis(deferMillis, WaitReasons.OTHERS_HAVE_DATA));
                 }
-                boolean losesNothing = record != null && some.meetsEveryMajority(record.generation());
-                return survey(listed, records == null ? listWatch.recent() : votersOf(record), losesNothing)
+                boolean losesNothing = record != null && sample.meetsEveryMajority(record.generation());
+                return askAll(listed, records == null ? listWatch.recent() : votersOf(record), losesNothing)
                         .thenCompose(all -> ifAllowed(
                                 all,
-                                () -> succession(read, this::decide)
+                                () -> newAttempt(read, this::decide)
                                         .execute(all)
                                         .thenCompose(done -> nothingToDo())));
             });
         }
 
+        /** Asks the platform for proofs of death, and then runs {@code next} unless the rules say to wait. */
         private CompletableFuture<Optional<Wait>> ifAllowed(
                 ReachedInstances reached, Supplier<CompletableFuture<Optional<Wait>>> next) {
             Knowledge known = knowledge(reached);
@@ -194,10 +205,10 @@ public final class Takeover {
                     listed,
                     records == null
                             ? listWatch.evidence(reached)
-                            : watch.evidence(
+                            : fenceWatch.evidence(
                                     read, proofs.fates(), others.directory().orElse(null)),
-                    loop.now() - since,
-                    mayElect ? OptionalLong.of(loop.now() - Math.max(since, tooFewAt)) : OptionalLong.empty(),
+                    loop.now() - leaderlessSince,
+                    mayElect ? OptionalLong.of(loop.now() - Math.max(leaderlessSince, tooFewAt)) : OptionalLong.empty(),
                     copies.silentCopy(reached, votersOf(record)));
         }
     }
@@ -206,7 +217,7 @@ public final class Takeover {
         return record != null
                 && !record.isProvisional()
                 && others.directory().isPresent()
-                && watch.workingMillis() >= OUTSIDE_MILLIS
+                && fenceWatch.workingMillis() >= OUTSIDE_MILLIS
                 && reached.generation().isEmpty();
     }
 
@@ -220,8 +231,8 @@ public final class Takeover {
         return defersUntil - loop.now();
     }
 
-    /** Takes over on an operator's word. Completes with what was done. */
-    public CompletableFuture<String> order() {
+    /** Takes over because an operator has run {@code whatnot found}. Completes with what was done. */
+    public CompletableFuture<String> force() {
         CompletableFuture<Set<String>> list = others.list().exceptionally(failure -> Set.of());
         return Records.readAny(records)
                 .thenCompose(read -> list.thenCompose(listed -> {
@@ -232,10 +243,10 @@ public final class Takeover {
                                 + ReadableDuration.ofMillis(record.fenceMillis())
                                 + ". See what \"whatnot status\" says");
                     }
-                    Succession succession = succession(read, all -> TakeoverRules.onOperatorsWord(all, listed));
-                    return survey(listed, votersOf(record), false).thenCompose(all -> {
-                        succession.requireAllowed(all);
-                        return succession.execute(all);
+                    TakeoverAttempt attempt = newAttempt(read, all -> TakeoverRules.decideForced(all, listed));
+                    return askAll(listed, votersOf(record), false).thenCompose(all -> {
+                        attempt.requireAllowed(all);
+                        return attempt.execute(all);
                     });
                 }));
     }
@@ -246,15 +257,18 @@ public final class Takeover {
                 : record.voters().stream().map(voter -> voter.id().endpoint()).collect(Collectors.toSet());
     }
 
-    private Succession succession(Records.Read read, Function<ReachedInstances, Decision> rules) {
-        return new Succession(loop, self, others, records, read, rules, random);
+    private TakeoverAttempt newAttempt(Records.Read read, Function<ReachedInstances, Decision> rules) {
+        return new TakeoverAttempt(loop, self, others, records, read, rules, random);
     }
 
-    /** Returns whether the record has made this instance the heir. Its taker may have ended before it could say so. */
-    private boolean heeds(ClusterRecord record) {
+    /**
+     * Drops this instance's data if the record shows that it is obsolete. If the record names this instance as the heir, starts to lead
+     * and returns true: the instance that wrote the record may have died before it could ask for that.
+     */
+    private boolean followRecord(ClusterRecord record) {
         Generation generation = record.generation();
         if (recorded != null && Generations.isNewer(generation, recorded)) {
-            since = loop.now();
+            leaderlessSince = loop.now();
         }
         recorded = recorded == null || Generations.isNewer(generation, recorded) ? generation : recorded;
         Generation own = self.generation();
@@ -262,10 +276,10 @@ public final class Takeover {
                 && own != null
                 && own.clusterId() != generation.clusterId()
                 && Generations.isNewer(generation, own)
-                && loop.now() - since >= LEADERLESS_MILLIS) {
+                && loop.now() - leaderlessSince >= LEADERLESS_MILLIS) {
             self.dropForOtherCluster();
         }
-        // It has missed its removal. Its old copy would bring back sessions, for which the next instance had to wait.
+        // This instance has missed its removal. Its old data would bring back sessions, and so force a recovery wait.
         if (self.replica() != Report.Replica.NONE
                 && self.isLeaving()
                 && own != null
@@ -276,17 +290,17 @@ public final class Takeover {
         return record.isForHeir(self.id()) && self.lead(self.id(), generation, 0);
     }
 
-    /** @param losesNothing whether the takeover can do without those who are silent */
-    private CompletableFuture<ReachedInstances> survey(
-            Set<String> listed, Set<String> concerned, boolean losesNothing) {
+    /** @param losesNothing whether the takeover can do without the silent instances. Otherwise each gets a new request */
+    private CompletableFuture<ReachedInstances> askAll(Set<String> listed, Set<String> required, boolean losesNothing) {
         Set<String> endpoints = new TreeSet<>(listed);
-        endpoints.addAll(concerned);
+        endpoints.addAll(required);
         endpoints.addAll(self.knownEndpoints());
         endpoints.remove(self.id().endpoint());
         return (losesNothing ? others.ask(endpoints, report -> {}) : others.askAfresh(endpoints))
                 .thenApply(answers -> ReachedInstances.of(self.report(), answers));
     }
 
+    /** Whether the reached replicas can elect a leader, or the heir of the record is reached and has not sealed its generation. */
     private static boolean mayGetLeader(@Nullable ClusterRecord record, ReachedInstances reached) {
         if (record == null) {
             return reached.generation().filter(reached::canElect).isPresent();

@@ -24,14 +24,27 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Decides whether a new generation may begin. A wrong yes makes two clusters, so this is a pure function, and {@link WaitReasons} has its
- * texts. A takeover asks it before it calls all instances, after that, and once more when they have stopped their replicas.
+ * Decides whether instances without a leader may begin a new generation (a new Raft group) without the absent voters.
+ *
+ * <p>An absent voter may be dead, or only cut off and still serving. A wrong "yes" makes two clusters that grant the same lock. So
+ * this is a pure function of the {@link Knowledge}, and {@link WaitReasons} has its texts. It asks two questions. First, can the old
+ * leader still serve? The evidence against that depends on the platform:
+ *
+ * <ul>
+ *   <li>A record and a {@link Fence}: the record has not changed for the fence's time, so the leader has stopped by itself. Before
+ *       that time, the record must be provably the latest, and meet the next rule. Only a database table's proofs count then.
+ *   <li>A record without a fence: each of its voters has answered or is proven dead, or at least half have answered and have their data.
+ *   <li>Only a list of addresses: all voters have answered. Or the user trusts the list after a given time, and the instances
+ *       that it has named in that time have answered. {@link #byList} has one exception, for a founding.
+ * </ul>
+ *
+ * <p>Second, could waiting lose less data? See {@link #reasonToDefer}.
  */
 final class TakeoverRules {
-    /** Half of the voters go on after this time. Raft's election time-out has passed before. */
+    /** Half of the voters take over after this time without a leader. */
     private static final long HALF_QUORUM_MILLIS = 2_000;
 
-    /** So much longer than others an outsider waits, so that a service that starts again comes first. */
+    /** An outsider (see {@code ThisInstance.isOutsider}) waits this much longer, so that a restarting service comes first. */
     static final long OUTSIDER_MILLIS = 20_000;
 
     /** With a list alone, the instance with the lowest endpoint goes first, because two takeovers at once stop each other. */
@@ -42,19 +55,19 @@ final class TakeoverRules {
     private TakeoverRules() {}
 
     static Decision decide(Knowledge known) {
-        Decision onOldLeader = known.evidence() instanceof Recorded recorded
+        Decision aboutOldLeader = known.evidence() instanceof Recorded recorded
                 ? byRecord(known, recorded)
                 : byList(known, (Listed) known.evidence());
-        return onOldLeader instanceof Proceed
-                ? betterChoice(known).map(Decision.class::cast).orElse(onOldLeader)
-                : onOldLeader;
+        return aboutOldLeader instanceof Proceed
+                ? reasonToDefer(known).map(Decision.class::cast).orElse(aboutOldLeader)
+                : aboutOldLeader;
     }
 
     /**
-     * An operator is believed, unless an instance is seen to run with another secret, or without one. Any program may have got the
-     * address of a dead voter, so other TLS alone counts only at an address that the platform lists.
+     * Allows a takeover that an operator forces, unless an instance visibly runs with another secret, or without one. Any program
+     * may have got a dead voter's address, so a mere mismatch of TLS counts only at an address that the platform lists.
      */
-    static Decision onOperatorsWord(ReachedInstances reached, Set<String> listed) {
+    static Decision decideForced(ReachedInstances reached, Set<String> listed) {
         for (var absent : new TreeMap<>(reached.absent()).entrySet()) {
             Absence why = absent.getValue();
             if (why.showsAnInstance() || (why.showsAProgram() && listed.contains(absent.getKey()))) {
@@ -71,37 +84,41 @@ final class TakeoverRules {
         return fenceMillis == 0 ? byProofs(known, seen) : byFence(known, seen, fenceMillis);
     }
 
-    /** The term of the old leader's lease; 0 if it has none. Where the record may not name the real voters, the own fence stands for theirs. */
+    /**
+     * How long the old leader may serve after a write of the record; 0 if it has no fence. If the record may not name the real voters,
+     * this instance's own fence is the minimum. An unproven record with an unfenced voter still gives 0, unless an instance has newer data.
+     */
     static long fenceMillis(Knowledge known, Recorded seen) {
         ClusterRecord record = seen.record();
         long recorded = record == null ? 0 : record.fenceMillis();
         boolean hasUnfencedVoter = recorded == 0 && !seen.voters().isEmpty();
-        boolean isDoubted = record == null
+        boolean mayNameWrongVoters = record == null
                 || seen.isBehind(known.reached())
                 || (!seen.isComplete(known.reached()) && !hasUnfencedVoter);
-        return isDoubted ? Math.max(recorded, known.self().fenceMillis()) : recorded;
+        return mayNameWrongVoters ? Math.max(recorded, known.self().fenceMillis()) : recorded;
     }
 
-    /** Every majority has a voter here, so nothing is lost, and the others can't commit without them. */
+    /** Whether every majority includes a reached voter. Then no committed entry is lost, and the absent can't commit alone. */
     private static boolean hasHalfQuorum(Knowledge known, Recorded seen) {
         return seen.record() != null
                 && known.reached().meetsEveryMajority(seen.record().generation());
     }
 
-    /** The leader's lease has expired, or no absent voter matters. */
+    /** Proceeds when the fence has expired, or earlier if the record is provably the latest and no absent voter can serve. */
     private static Decision byFence(Knowledge known, Recorded seen, long fenceMillis) {
-        // After an outage of the platform, a leader that has waited for it gets half the time to be first.
-        long leaseMillis = Math.max(
+        // After an outage of the platform, a living leader gets half the fence's time to renew the record first.
+        long fenceLeftMillis = Math.max(
                 Fence.withDrift(fenceMillis) - seen.unchangedMillis(), fenceMillis / 2 - seen.availableMillis());
-        // Only a table is asked for proofs, because those of other platforms can be false.
+        // Only the proofs of death of a database table count, because those of other platforms can be false.
         Predicate<MemberProcess> hasEnded = voter -> seen.isTable() && isProvenDead(seen, voter);
         ClusterRecord record = seen.record();
-        if (leaseMillis <= 0) {
-            boolean holdsNone = record == null || record.fencesClients();
-            return new Proceed(true, holdsNone ? LeaseHolders.NONE : LeaseHolders.AS_RECORDED);
+        if (fenceLeftMillis <= 0) {
+            boolean hasNoLeaseHolders = record == null || record.fencesClients();
+            return new Proceed(true, hasNoLeaseHolders ? LeaseHolders.NONE : LeaseHolders.AS_RECORDED);
         }
+        // A leader that keeps renewing the record is alive, so the end of the wait is unknown.
         boolean isRenewed = seen.wasRenewed() && seen.unchangedMillis() < fenceMillis / 2;
-        OptionalLong expiry = isRenewed ? OptionalLong.empty() : OptionalLong.of(leaseMillis);
+        OptionalLong expiry = isRenewed ? OptionalLong.empty() : OptionalLong.of(fenceLeftMillis);
         if (isOfOtherService(known, seen, voter -> false)) {
             return new Wait(WaitReasons.otherService(known, seen), expiry);
         }
@@ -116,7 +133,7 @@ final class TakeoverRules {
         if (!absent.isEmpty()) {
             return new Wait(
                     WaitReasons.absentUnderFence(known, absent, isRenewed, fenceMillis),
-                    isComplete && hasHalfQuorum(known, seen) ? halfQuorumMillis(known) : expiry);
+                    isComplete && hasHalfQuorum(known, seen) ? halfQuorumLeftMillis(known) : expiry);
         }
         if (!isComplete) {
             return new Wait(WaitReasons.recordMayBeOld(fenceMillis), expiry);
@@ -128,7 +145,7 @@ final class TakeoverRules {
         return new Proceed(false, wasAlone ? LeaseHolders.NONE : LeaseHolders.AS_RECORDED);
     }
 
-    /** Each voter of the record is here or has ended, or half of them are here. */
+    /** Without a fence: each voter of the record has answered or is proven dead, or half of them have answered. */
     private static Decision byProofs(Knowledge known, Recorded seen) {
         ClusterRecord record = seen.record();
         Predicate<MemberProcess> hasEnded = voter -> isProvenDead(seen, voter);
@@ -143,7 +160,7 @@ final class TakeoverRules {
                 ? AS_RECORDED
                 : new Wait(
                         WaitReasons.absentWithoutProof(known, seen, absent),
-                        hasHalfQuorum(known, seen) ? halfQuorumMillis(known) : OptionalLong.empty());
+                        hasHalfQuorum(known, seen) ? halfQuorumLeftMillis(known) : OptionalLong.empty());
     }
 
     private static boolean isProvenDead(Recorded seen, MemberProcess voter) {
@@ -171,11 +188,11 @@ final class TakeoverRules {
                 .toList();
     }
 
-    private static OptionalLong halfQuorumMillis(Knowledge known) {
+    private static OptionalLong halfQuorumLeftMillis(Knowledge known) {
         return OptionalLong.of(HALF_QUORUM_MILLIS - known.leaderlessMillis());
     }
 
-    /** All voters are here, or, if the list is trusted, all instances that it has named for that time. */
+    /** Without a record: all voters have answered, or, if the list is trusted, all that it has named in the trusted time. */
     private static Decision byList(Knowledge known, Listed list) {
         ReachedInstances reached = known.reached();
         if (reached.generation().filter(reached::hasAllVoters).isPresent()) {
@@ -189,14 +206,14 @@ final class TakeoverRules {
         if (!known.listed().contains(own)) {
             return Wait.indefinitely(WaitReasons.notListed(known));
         }
-        // A container that keeps crashing refuses connections. So can a firewall, so only a founding passes over a
-        // minority.
-        boolean passesOver = reached.generation().isEmpty()
+        // Refused connections may mean a container that keeps crashing, or a firewall before a living instance.
+        // So only the founding of a cluster ignores such addresses, and only if they are a minority.
+        boolean ignoresRefusing = reached.generation().isEmpty()
                 && 2 * list.refusing().size() < list.recent().size();
         SortedMap<String, Long> silent = new TreeMap<>(Maps.filterKeys(
                 list.recent(),
                 endpoint -> reached.absent().containsKey(endpoint)
-                        && !(passesOver && list.refusing().contains(endpoint))));
+                        && !(ignoresRefusing && list.refusing().contains(endpoint))));
         if (!silent.isEmpty()) {
             return new Wait(
                     WaitReasons.listedAreSilent(known, silent.keySet(), trustedAfter),
@@ -209,9 +226,10 @@ final class TakeoverRules {
         return leftMillis <= 0 ? AS_RECORDED : Wait.forMillis(leftMillis, WaitReasons.watchesList(known, trustedAfter));
     }
 
-    // ---- may somebody else go on with less loss?
+    // ---- could waiting lose less?
 
-    private static Optional<Wait> betterChoice(Knowledge known) {
+    /** Waits for a possible election, for a silent instance that may have the only data, or because this is an outsider. */
+    private static Optional<Wait> reasonToDefer(Knowledge known) {
         long electionMillis =
                 Takeover.LEADERLESS_MILLIS - known.electableMillis().orElse(Takeover.LEADERLESS_MILLIS);
         if (electionMillis > 0) {

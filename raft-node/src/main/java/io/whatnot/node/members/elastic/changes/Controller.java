@@ -27,21 +27,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The leader's part, for one term: answers check-ins, and changes the members as the {@link Plan} says, one at a time. */
-public final class Steward {
-    private static final Logger LOG = LoggerFactory.getLogger(Steward.class);
+/**
+ * Manages the members of an elastic cluster while this instance leads. One object serves one term.
+ *
+ * <p>Instances start and stop at any time, and no operator changes Raft's configuration. So each instance checks in with the leader,
+ * and this class moves the configuration towards the instances that are alive:
+ *
+ * <ul>
+ *   <li>{@link #answer} notes a check-in in {@link CheckIns}, and tells the instance to start a replica, drop it, or stay as it is.
+ *   <li>{@link #act} runs the next step that the {@link Plan} chooses, one at a time. A new instance thus goes from client to learner
+ *       to voter. With a record, it votes only after the {@link Recorder} has stored it, so a takeover knows all voters.
+ *   <li>A timer calls {@code act}, asks the platform whether silent members have died, and renews the fence. Without a fence, it
+ *       checks whether a newer generation has replaced this one.
+ * </ul>
+ */
+public final class Controller {
+    private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
 
     static final long CHECK_IN_MILLIS = 1_000;
     private static final long QUICK_CHECK_IN_MILLIS = 100;
     private static final long TICK_MILLIS = 500;
     private static final long RETRY_MILLIS = 200;
     private static final int SHOWN_MAX = 5;
-    private static final long RIVAL_MILLIS = 10_000;
+    private static final long RIVAL_CHECK_MILLIS = 10_000;
 
     /** A process that has just started may be silent for some seconds on a busy machine. */
-    private static final long WORRYING_MILLIS = 10_000;
+    private static final long ALARM_MILLIS = 10_000;
 
-    /** A tick that is this late shows that the process or its loop stood still. */
+    /** A tick that is this late shows that the process or its loop was paused. */
     private static final long LATE_MILLIS = 1_000;
 
     private final Loop loop;
@@ -58,23 +71,23 @@ public final class Steward {
     private final Sweeper sweeper;
     private final Scheduler.Timer ticks;
     private final Runnable changed;
-    private final Set<MemberId> ended = new HashSet<>();
-    private final Set<MemberId> silent = new HashSet<>();
-    private final Set<MemberId> inquiring = new HashSet<>();
+    private final Set<MemberId> provenDead = new HashSet<>();
+    private final Set<MemberId> warned = new HashSet<>();
+    private final Set<MemberId> beingProbed = new HashSet<>();
 
-    private Plan.@Nullable Step underWay;
+    private Plan.@Nullable Step runningStep;
 
-    /** The newcomers in the platform's list, while voters wait for them; null while that is unknown. */
+    /** The listed instances that may become members, while leaving voters wait for them; null while that is unknown. */
     private @Nullable Set<String> listed;
 
     private boolean isListing;
-    private long notBefore;
+    private long nextStepAt;
     private long tickedAt;
-    private long lookedAt;
+    private long rivalCheckedAt;
     private boolean isClosed;
 
     /** @param changed runs when the members or the record have changed */
-    public Steward(
+    public Controller(
             Loop loop,
             ThisInstance self,
             OtherInstances others,
@@ -104,15 +117,15 @@ public final class Steward {
                         () -> loop.execute(changed));
         this.sweeper = new Sweeper(loop, others, checkIns, id.endpoint());
         this.begunAt = loop.now();
-        this.notBefore = loop.now();
+        this.nextStepAt = loop.now();
         this.tickedAt = loop.now();
-        this.lookedAt = loop.longAgo();
+        this.rivalCheckedAt = loop.longAgo();
         loop.execute(this::tick);
         this.ticks = loop.every(TICK_MILLIS, this::tick);
     }
 
-    /** Whether this instance still serves in this term. */
-    public boolean isInOffice() {
+    /** Whether this instance still serves as the leader of this term. */
+    public boolean isLeading() {
         if (isClosed || !id.equals(self.id()) || !self.report().has(Report.Replica.RUNNING, generation)) {
             return false;
         }
@@ -138,20 +151,20 @@ public final class Steward {
         if (isClosed) {
             return;
         }
-        if (isInOffice()) {
+        if (isLeading()) {
             checkIns.acknowledged(self.seat().acknowledgingVoters());
         }
         act();
         tickedAt = loop.now();
         checkIns.forgetOld();
-        if (isInOffice()) {
-            inquire(self.status().membership().members());
+        if (isLeading()) {
+            probeSilentMembers(self.status().membership().members());
             deaths.inquire();
             sweeper.sweepIfDue();
             if (self.fence().exists()) {
-                recorder.renewIfDue(); // a renewal also finds a rival
-            } else if (loop.now() - lookedAt >= RIVAL_MILLIS) {
-                lookedAt = loop.now();
+                recorder.renewIfDue(); // a renewal also finds a newer generation
+            } else if (loop.now() - rivalCheckedAt >= RIVAL_CHECK_MILLIS) {
+                rivalCheckedAt = loop.now();
                 recorder.lookForRival();
             }
             if (self.isOutsider()) {
@@ -160,11 +173,11 @@ public final class Steward {
         }
     }
 
-    /** An outsider is always alone. If the record can't be told, the fence frees it. */
+    /** Ends an outsider's empty cluster for an instance that can't reach it. If the record's write fails, that one waits for the fence. */
     private void giveWayTo(String endpoint) {
         close();
         self.stopReplica();
-        if (!self.seat().hasData()) { // after a last write, it takes its own cluster over again
+        if (!self.seat().hasData()) { // if a write came just before the stop, it keeps the data and takes over again
             LOG.warn(
                     "This instance gives up its empty cluster, so that {} can begin one. The two don't reach each other, and this one has not reached the cluster before either.",
                     endpoint);
@@ -175,25 +188,25 @@ public final class Steward {
     }
 
     /** Logs silent members, and asks the platform about them. */
-    private void inquire(Set<MemberId> members) {
-        ended.retainAll(members);
-        silent.removeIf(member -> !members.contains(member) || !checkIns.isSilent(member));
+    private void probeSilentMembers(Set<MemberId> members) {
+        provenDead.retainAll(members);
+        warned.removeIf(member -> !members.contains(member) || !checkIns.isSilent(member));
         for (MemberId member : members) {
-            if (checkIns.isSilentFor(WORRYING_MILLIS, member) && !checkIns.isGone(member) && silent.add(member)) {
+            if (checkIns.isSilentFor(ALARM_MILLIS, member) && !checkIns.isGone(member) && warned.add(member)) {
                 LOG.warn("The member {} does not follow this leader.", member);
             }
-            if (checkIns.isSilent(member) && !ended.contains(member) && inquiring.add(member)) {
+            if (checkIns.isSilent(member) && !provenDead.contains(member) && beingProbed.add(member)) {
                 hasEnded(member).thenAccept(isOver -> {
-                    loop.after(CHECK_IN_MILLIS, () -> inquiring.remove(member));
+                    loop.after(CHECK_IN_MILLIS, () -> beingProbed.remove(member));
                     if (isOver) {
-                        ended.add(member);
+                        provenDead.add(member);
                     }
                 });
             }
         }
     }
 
-    /** A trusted list counts as proof. One look is enough here, because a majority decides on the removal. */
+    /** Absence from a trusted list counts as proof of death. One read is enough, because a majority commits the removal. */
     private CompletableFuture<Boolean> hasEnded(MemberId member) {
         return others.trustedAfter()
                         .filter(time -> checkIns.isSilentFor(time.toMillis(), member))
@@ -223,30 +236,17 @@ public final class Steward {
         }
         deaths.heard(report);
         self.hasCompany();
-        Plan plan = new Plan(own, checkIns, ended);
+        Plan plan = new Plan(own, checkIns, provenDead);
         Membership membership = own.status().membership();
-        Verdict verdict = Verdict.VERDICT_STAY;
-        if (report.replica() == Report.Replica.NONE) {
-            if (isSettled(own) && !entry.isCalled() && plan.calls(entry)) {
-                entry.call();
-            }
-            verdict = entry.isCalled() ? Verdict.VERDICT_JOIN : verdict;
-        } else if (isSettled(own) && !membership.members().contains(report.id()) && !entry.isCalled()) {
-            if (plan.isInFlux() && entry.keepsData() && entry.isFit(own.status().level())) {
-                entry.call(); // it was removed because it was slow, and there is no time to copy all data again
-            } else {
-                entry.dismiss();
-                verdict = Verdict.VERDICT_DROP;
-            }
-        }
-        boolean isConcerned = report.replica() != Report.Replica.NONE
+        Verdict verdict = verdictFor(report, entry, own, plan);
+        boolean needsQuickCheckIn = report.replica() != Report.Replica.NONE
                 && (report.isLeaving()
                         || own.isLeaving()
                         || !entry.isUpToDate()
                         || (!membership.voters().contains(report.id())
                                 && (plan.isInFlux() || membership.voters().size() < Plan.VOTERS)));
         response.setVerdict(verdict).setCopies(plan.copies()).setAgainMillis((int)
-                (isConcerned ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
+                (needsQuickCheckIn ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
         others.directory().ifPresent(directory -> response.setKeysHash(directory.keysHash()));
         response.setUnlisted(sweeper.reminds(report.endpoint()));
         if (self.fence().exists()) {
@@ -258,18 +258,37 @@ public final class Steward {
         }
     }
 
+    /** To <i>call</i> an instance is to choose it as a learner. While the members change, this calls and dismisses none. */
+    private Verdict verdictFor(Report report, CheckIns.Entry entry, Report own, Plan plan) {
+        if (report.replica() == Report.Replica.NONE) {
+            if (isSettled(own) && !entry.isCalled() && plan.calls(entry)) {
+                entry.call();
+            }
+            return entry.isCalled() ? Verdict.VERDICT_JOIN : Verdict.VERDICT_STAY;
+        }
+        if (!isSettled(own) || own.status().membership().members().contains(report.id()) || entry.isCalled()) {
+            return Verdict.VERDICT_STAY;
+        }
+        if (plan.isInFlux() && entry.keepsData() && entry.isFit(own.status().level())) {
+            entry.call(); // it was removed because it was slow, and there is no time to copy all data again
+            return Verdict.VERDICT_STAY;
+        }
+        entry.dismiss();
+        return Verdict.VERDICT_DROP;
+    }
+
     private boolean isSettled(Report own) {
-        return underWay == null && own.status().isSettled();
+        return runningStep == null && own.status().isSettled();
     }
 
     // ---- leaving
 
-    /** Whether it is the only voter, and no instance that has checked in can follow it. */
+    /** Whether this instance is the only voter, and no instance that has checked in can succeed it. */
     boolean isLast() {
         Report own = self.report();
         return isSettled(own)
                 && own.status().membership().voters().equals(Set.of(id))
-                && !new Plan(own, checkIns, ended).hasSuccessorInSight();
+                && !new Plan(own, checkIns, provenDead).hasSuccessorInSight();
     }
 
     /** See {@link Plan#awaitsCopy}. */
@@ -289,7 +308,7 @@ public final class Steward {
     boolean isNeeded() {
         boolean missesSuccessor = checkIns.all()
                 .filter(entry ->
-                        entry.wasHeardWithin(WORRYING_MILLIS) && !entry.report().isLeaving())
+                        entry.wasHeardWithin(ALARM_MILLIS) && !entry.report().isLeaving())
                 .anyMatch(entry -> entry.wasCalledLately() || entry.report().replica() != Report.Replica.NONE);
         return missesSuccessor
                 || checkIns.present().anyMatch(entry -> {
@@ -334,7 +353,7 @@ public final class Steward {
     }
 
     private Plan plan() {
-        return new Plan(self.report(), checkIns, ended);
+        return new Plan(self.report(), checkIns, provenDead);
     }
 
     // ---- changes
@@ -344,11 +363,11 @@ public final class Steward {
         if (loop.now() - tickedAt > TICK_MILLIS + LATE_MILLIS) {
             checkIns.wasInattentive();
         }
-        if (!isInOffice()) {
+        if (!isLeading()) {
             return;
         }
         Report own = self.report();
-        Plan plan = new Plan(own, checkIns, ended);
+        Plan plan = new Plan(own, checkIns, provenDead);
         self.seat().pauseWrites(plan.pausesWrites());
         if (!isSettled(own)) {
             return;
@@ -357,22 +376,22 @@ public final class Steward {
                 .sorted()
                 .map(this::processOf)
                 .toList());
-        if (loop.now() - notBefore >= 0) {
+        if (loop.now() - nextStepAt >= 0) {
             plan.next(recorder::lists, listsNewcomer(plan))
-                    .or(() -> needsRelief() ? plan.relief() : Optional.empty())
+                    .or(() -> shouldHandOverForFence() ? plan.relief() : Optional.empty())
                     .ifPresent(this::begin);
         }
     }
 
     /** Whether the fence will close, or has, because this leader can't write the record. Another voter may be able to. */
-    private boolean needsRelief() {
+    private boolean shouldHandOverForFence() {
         Fence fence = self.fence();
         return fence.exists()
                 && recorder.isFailing()
                 && Math.min(fence.ageMillis(), loop.now() - begunAt) >= fence.millis() / 2;
     }
 
-    /** Reads the list only while it matters. Until it has come, there may be one. */
+    /** Whether leaving voters should wait for a listed instance. Reads the list only while they need one; unknown counts as yes. */
     private boolean listsNewcomer(Plan plan) {
         if (!plan.needsNewcomer()) {
             listed = null;
@@ -390,9 +409,9 @@ public final class Steward {
     }
 
     private void begin(Plan.Step step) {
-        underWay = step;
+        runningStep = step;
         CompletableFuture.completedFuture(step).thenCompose(this::execute).whenComplete((done, failure) -> {
-            underWay = null;
+            runningStep = null;
             if (failure == null && (step.kind() == Plan.Kind.ADD_LEARNER || step.kind() == Plan.Kind.HAND_OVER)) {
                 LOG.debug("{} {}", step.member(), done);
             } else if (failure == null) {
@@ -400,10 +419,10 @@ public final class Steward {
             } else {
                 if (step.kind() == Plan.Kind.PROMOTE
                         && !self.status().membership().members().contains(step.member())) {
-                    checkIns.of(step.member()).ifPresent(CheckIns.Entry::call); // it keeps its data, and learns on
+                    checkIns.of(step.member()).ifPresent(CheckIns.Entry::call); // it rejoins with its data
                 }
                 LOG.debug("{} has failed: {}", step, Loop.reason(failure));
-                notBefore = loop.now() + RETRY_MILLIS;
+                nextStepAt = loop.now() + RETRY_MILLIS;
             }
             loop.execute(changed);
         });
@@ -433,7 +452,7 @@ public final class Steward {
 
     /** Only in this term, because a leader in between may have deleted the member from the record. */
     private CompletableFuture<Void> change(Seat.Change change, MemberId member) {
-        return isInOffice()
+        return isLeading()
                 ? loop.back(self.seat().change(change, member))
                 : CompletableFuture.failedFuture(new IllegalStateException("this instance no longer leads"));
     }

@@ -33,11 +33,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to begin a generation: seals the instances, chooses the heir, writes the record, and tells the heir. It may
- * end after any step. The record decides between two attempts, or else their ballots do.
+ * One attempt to begin a new generation (a new Raft group), after {@link TakeoverRules} have allowed it. The old
+ * group must stop committing, the newest reachable data must survive, and only one of several concurrent attempts may win.
+ *
+ * <ol>
+ *   <li><i>Seal</i> the reached instances: each stops its replica for good, keeps its log, and reports its final position.
+ *   <li>Ask the rules again, with these reports.
+ *   <li>Choose the <i>heir</i>, the only voter of the new group: the instance with the newest data, or else an empty one.
+ *   <li>If the platform keeps a record, replace it by compare-and-set with one that names only the heir.
+ *   <li>Ask the heir to lead.
+ * </ol>
+ *
+ * <p>The attempt may fail, or its process may die, after any step. The compare-and-set decides between two attempts. Without a record,
+ * ballots decide, as in Paxos: an instance accepts a seal only with a higher ballot than before, and leads only with its latest ballot.
  */
-final class Succession {
-    private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+final class TakeoverAttempt {
+    private static final Logger LOG = LoggerFactory.getLogger(TakeoverAttempt.class);
 
     private final Loop loop;
     private final ThisInstance self;
@@ -47,7 +58,7 @@ final class Succession {
     private final Function<ReachedInstances, Decision> rules;
     private final RandomGenerator random;
 
-    Succession(
+    TakeoverAttempt(
             Loop loop,
             ThisInstance self,
             OtherInstances others,
@@ -64,7 +75,7 @@ final class Succession {
         this.random = random;
     }
 
-    /** Fails with the reason to wait. */
+    /** Throws with the reason to wait, unless the rules allow the takeover. */
     Decision.Proceed requireAllowed(ReachedInstances reached) {
         Decision decision = rules.apply(reached);
         if (decision instanceof Decision.Proceed allowed) {
@@ -83,7 +94,7 @@ final class Succession {
             }
         }
         ClusterRecord record = read.record();
-        // The instances have a newer generation than the record if that was restored from a backup.
+        // The generation to replace; null at a founding. After a restore, it may be newer than the record's.
         Generation ending = record == null
                 ? all.generation().orElse(null)
                 : Stream.concat(Stream.of(record.generation()), all.withData().map(ReachedInstances::generationOf))
@@ -91,23 +102,24 @@ final class Succession {
                         .orElseThrow();
         if (records != null) {
             return seal(all, ending, 0, 0)
-                    .thenCompose(reached -> byRecord(records, ending, reached, requireAllowed(reached)));
+                    .thenCompose(reached -> writeRecordAndStartHeir(records, ending, reached, requireAllowed(reached)));
         }
-        // The sealed instances remember the planned epoch, in case the heir begins it and ends before they hear of it.
-        Generation next = withLoss(ending, all.topRevision(), 0, TtlBounds.USUAL_MILLIS, false);
+        // The seal carries the planned epoch, because the heir may begin it and die before the others hear of it.
+        Generation next = lossyNext(ending, all.topRevision(), 0, TtlBounds.USUAL_MILLIS, false);
         long ballot = all.topBallot() + 1;
         return seal(all, ending, ballot, next.firstRevision()).thenCompose(reached -> {
             requireAllowed(reached);
             if (reached.topRevision() > next.firstRevision()) {
-                throw overtaken();
+                throw lostRace();
             }
-            return tell(heir(reached, ending), ending, next, ballot, outcome(ending, next) + warningOfClock(next));
+            return startHeir(heir(reached, ending), ending, next, ballot, outcome(ending, next) + warningOfClock(next));
         });
     }
 
+    /** Seals the other instances, and then this one. Fails if any refuses. An instance that does not answer counts as absent. */
     private CompletableFuture<ReachedInstances> seal(
-            ReachedInstances all, @Nullable Generation ending, long ballot, long planned) {
-        SealRequest.Builder seal = SealRequest.newBuilder().setBallot(ballot).setTopRevision(planned);
+            ReachedInstances all, @Nullable Generation ending, long ballot, long plannedRevision) {
+        SealRequest.Builder seal = SealRequest.newBuilder().setBallot(ballot).setTopRevision(plannedRevision);
         if (ending != null) {
             seal.setGeneration(Messages.of(ending));
         }
@@ -119,8 +131,8 @@ final class Succession {
                         endpoints, InstanceRequest.newBuilder().setSeal(seal).build())
                 .thenApply(answers -> {
                     if (!answers.answers().values().stream().allMatch(OtherInstances.Answer::isDone)
-                            || !self.seal(ending, ballot, planned)) {
-                        throw overtaken();
+                            || !self.seal(ending, ballot, plannedRevision)) {
+                        throw lostRace();
                     }
                     answers.problems().putAll(all.absent());
                     ReachedInstances reached = ReachedInstances.of(self.report(), answers);
@@ -133,55 +145,59 @@ final class Succession {
                 });
     }
 
-    private CompletableFuture<String> byRecord(
+    /** Steps 3 to 5 on a platform with a record. */
+    private CompletableFuture<String> writeRecordAndStartHeir(
             Records store, @Nullable Generation ending, ReachedInstances reached, Decision.Proceed allowed) {
         ClusterRecord old = read.record();
         Report heir = heir(reached, ending);
         long top = Math.max(reached.topRevision(), old == null ? 0 : old.topRevision());
+        // An unproven record may hide later generations. Their tokens must be skipped.
         long floor = old != null && allowed.isAfterFence() && !read.isComplete()
                 ? Generations.aboveLostOnes(top, old.writtenMillis(), loop.timeOfDay())
                 : 0;
         boolean isRecorded = old != null && old.generation().equals(ending);
         long recordedTtl = old == null ? 0 : old.ttlMillis();
-        long ttl = allowed.holders() == Decision.LeaseHolders.NONE
+        // How long clients may still count on old leases. A fence that applied to them shortens the recovery.
+        long oldTtl = allowed.holders() == Decision.LeaseHolders.NONE
                 ? 0
                 : isRecorded || ending == null ? recordedTtl : Math.max(recordedTtl, TtlBounds.USUAL_MILLIS);
         long oldFence = isRecorded && old != null && old.fencesClients() ? old.fenceMillis() : 0;
-        long recovery = oldFence == 0 ? ttl : Math.min(ttl, Fence.withDrift(oldFence));
-        long fence = ClusterRecord.fenceOfClients(List.of(heir.process()));
+        long recovery = oldFence == 0 ? oldTtl : Math.min(oldTtl, Fence.withDrift(oldFence));
+        long newFence = ClusterRecord.fenceOfClients(List.of(heir.process()));
         Optional<String> original = originalOfCopy(reached);
+        // With a voter of every majority, the heir has all committed entries, so the epoch stays.
         Generation next = isRecorded && ending != null && reached.meetsEveryMajority(ending)
                 ? new Generation(
                         ending.clusterId(), ending.number() + 1, ending.firstRevision(), ending.recoveryMillis())
-                : withLoss(original.isPresent() ? null : ending, top, floor, recovery, allowed.isAfterFence());
+                : lossyNext(original.isPresent() ? null : ending, top, floor, recovery, allowed.isAfterFence());
         ClusterRecord record = new ClusterRecord(
                 store.nextSerial(),
                 loop.timeOfDay(),
                 self.service(),
                 next,
                 0,
-                Math.max(ttl, TtlBounds.USUAL_MILLIS),
+                Math.max(oldTtl, TtlBounds.USUAL_MILLIS),
                 Math.max(Math.max(top, floor), next.firstRevision()),
                 List.of(heir.process()),
                 false,
                 self.isOutsider(),
-                fence != 0 && (ttl == 0 || fence == oldFence),
+                newFence != 0 && (oldTtl == 0 || newFence == oldFence),
                 false);
         return store.replace(read, record).thenCompose(isWritten -> {
             if (!isWritten) {
-                throw overtaken();
+                throw lostRace();
             }
-            original.ifPresent(Succession::partFrom);
+            original.ifPresent(TakeoverAttempt::warnOfCopy);
             if (self.isOutsider()) {
                 LOG.warn(
                         "This instance begins the cluster, although it has never reached the one before. While it is alone and has no data, it gives way to any instance that starts and can't reach it.");
             }
             Generation before = original.isPresent() ? null : ending;
-            return tell(heir, before, next, 0, outcome(before, next));
+            return startHeir(heir, before, next, 0, outcome(before, next));
         });
     }
 
-    /** An instance that runs the record's cluster on another table, if none on this table has ever been in a cluster of that id. */
+    /** Detects a copied database: an instance runs the record's cluster on another table, and no reached one has data or that id. */
     private Optional<String> originalOfCopy(ReachedInstances reached) {
         ClusterRecord record = read.record();
         if (record == null) {
@@ -200,14 +216,14 @@ final class Succession {
                 .min(Comparator.naturalOrder());
     }
 
-    private static void partFrom(String original) {
+    private static void warnOfCopy(String original) {
         LOG.warn(
                 "This database is a copy: its table names {}, which runs on another database. So a cluster of its own begins here. Leave the table out of your dumps, because it leads to the original.",
                 original);
     }
 
-    /** Without a record, the time of day keeps two generations from having the same number. */
-    private Generation withLoss(
+    /** A generation that may lack committed entries. Without a record, the time of day keeps two from having the same number. */
+    private Generation lossyNext(
             @Nullable Generation ending, long topRevision, long floor, long recoveryMillis, boolean isAfterFence) {
         long now = loop.timeOfDay();
         long number = ending != null && records != null
@@ -233,7 +249,7 @@ final class Succession {
                                 "no instance that answers can begin a cluster now; they are stopping, or have not started yet"));
     }
 
-    private CompletableFuture<String> tell(
+    private CompletableFuture<String> startHeir(
             Report heir, @Nullable Generation ending, Generation next, long ballot, String outcome) {
         LeadRequest lead = LeadRequest.newBuilder()
                 .setHeir(Messages.of(heir.id()))
@@ -248,7 +264,7 @@ final class Succession {
                         .thenApply(OtherInstances.Answer::isDone);
         return leads.thenApply(isDone -> {
             if (!isDone) {
-                throw overtaken();
+                throw lostRace();
             }
             String text = outcome + " Its first voter is " + heir.endpoint()
                     + (heir.status().lastIndex() == 0 ? ", with an empty state." : ", which has the newest data.");
@@ -297,7 +313,7 @@ final class Succession {
                         + " time, run \"whatnot admin raise-tokens " + next.firstRevision() + "\" in the next cluster.";
     }
 
-    private static IllegalStateException overtaken() {
+    private static IllegalStateException lostRace() {
         return new IllegalStateException("another instance is founding or taking over the cluster at the same time");
     }
 }
