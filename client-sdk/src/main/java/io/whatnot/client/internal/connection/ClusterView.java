@@ -29,6 +29,8 @@ public final class ClusterView {
     /** The limit for the members that a node reports. */
     private static final int MEMBERS_MAX = 256;
 
+    private static final long REBALANCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final Logger log;
     private final ClientContext context;
     private final Map<String, KnownNode> nodes = new LinkedHashMap<>();
@@ -36,6 +38,7 @@ public final class ClusterView {
     private KnownRevisions revisions = new KnownRevisions();
     private @Nullable String leader;
     private int turn;
+    private long nextRebalanceNanos;
 
     /** Whether a node has last said that the own instance commits entries on arrival. */
     private boolean isOwnInstanceEarly;
@@ -58,6 +61,7 @@ public final class ClusterView {
         this.log = context.logger(ClusterView.class);
         this.context = context;
         this.turn = begin;
+        this.nextRebalanceNanos = context.nanoTime();
         context.options().endpoints().forEach(endpoint -> nodes.put(endpoint, new KnownNode(endpoint, true)));
     }
 
@@ -292,6 +296,22 @@ public final class ClusterView {
      */
     boolean isBestToWaitAt(String endpoint) {
         return isOwnInstance(endpoint) && (!onlyShowsTheWay(node(endpoint)) || good().isEmpty());
+    }
+
+    /**
+     * Whether to replace the connection to an endpoint that answers but does not serve. The user's only endpoint may be a load balancer,
+     * which chooses another node only for a new connection. Returns true at most every two seconds.
+     */
+    public boolean isTimeToRebalance(String endpoint) {
+        long now = context.nanoTime();
+        if (ownInstance != null
+                || context.options().endpoints().size() > 1
+                || !node(endpoint).isAlias()
+                || now - nextRebalanceNanos < 0) {
+            return false;
+        }
+        nextRebalanceNanos = now + REBALANCE_NANOS;
+        return true;
     }
 
     /** The other members, if the own instance is one. */

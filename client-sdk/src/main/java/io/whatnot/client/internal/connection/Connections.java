@@ -355,6 +355,9 @@ final class Connections {
     void leave(String why) {
         if (current != null) {
             String endpoint = current.endpoint;
+            if (view.isTimeToRebalance(endpoint)) {
+                distrust(endpoint);
+            }
             lose(current, why, null);
             if (view.isBestToWaitAt(endpoint)) {
                 view.answered(endpoint);

@@ -305,6 +305,10 @@ public final class WatchStream {
         } else {
             placeLater(List.of(watch), failed);
         }
+        if (why.code() == ErrorCode.UNAVAILABLE && view.isTimeToRebalance(from.endpoint)) {
+            context.lock().later(() -> wire.replaceConnection(from.endpoint));
+            lose(from, why.message());
+        }
     }
 
     /**
