@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.whatnot.hibernate.differential.model.Associations.Citizen;
 import io.whatnot.hibernate.differential.model.Associations.Customer;
 import io.whatnot.hibernate.differential.model.Associations.Forum;
+import io.whatnot.hibernate.differential.model.Associations.Passport;
 import io.whatnot.hibernate.differential.model.Associations.Profile;
 import io.whatnot.hibernate.differential.model.Associations.Quote;
 import io.whatnot.hibernate.differential.model.Associations.Topic;
@@ -79,7 +81,7 @@ final class KnownFaultsTest {
                 Variant.DEFAULTS,
                 family -> family.name()
                         .matches(
-                                "scalars|mutable-values|shared-id|arrays|resolved-filter|filters|tenants|restrictions|on-delete|text-ids|uncached-joined|joined-fetch|batche.*|second-mappings"));
+                                "scalars|mutable-values|shared-id|one-to-one|arrays|resolved-filter|filters|tenants|restrictions|on-delete|text-ids|uncached-joined|joined-fetch|batche.*|second-mappings"));
     }
 
     @AfterAll
@@ -113,6 +115,22 @@ final class KnownFaultsTest {
         write(session -> set(cached(session, "from Customer").get(0), "visits", 1));
 
         assertNoDifference("shared-id");
+    }
+
+    @Test
+    void theInverseOfAOneToOneFollowsTheSessionsOwnChange() {
+        persist(Citizen.class, "id", 1L);
+        write(session -> session.persist(create(Passport.class, "id", 1L, "citizen", session.find(Citizen.class, 1L))));
+        read(session -> session.find(Citizen.class, 1L));
+        visit(ROLLBACK, session -> {
+            Object passport = session.find(Passport.class, 1L);
+            session.detach(session.find(Citizen.class, 1L));
+            set(passport, "citizen", null);
+            session.flush();
+            return session.find(Citizen.class, 1L);
+        });
+
+        assertNoDifference("one-to-one");
     }
 
     @Test

@@ -58,7 +58,9 @@ final class Programs {
         for (int number = 1; number < Ids.ROWS; number++) {
             for (Class<?> type : family.types()) {
                 if (isWritable(type) && number == ownNumber(type, number)) {
-                    visits.add(visit(false, List.of(persist(values.entity(type, number, true))), End.COMMIT));
+                    Visit fill = visit(false, List.of(persist(values.entity(type, number, true))), End.COMMIT);
+                    // The usual tenant must have rows, or its reads would have no hits.
+                    visits.add(number == 1 ? fill.on(fill.instance()) : fill);
                 }
             }
         }

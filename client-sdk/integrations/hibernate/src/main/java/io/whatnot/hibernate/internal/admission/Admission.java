@@ -23,6 +23,7 @@ import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityHolder;
+import org.hibernate.engine.spi.EntityUniqueKey;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -39,6 +40,9 @@ import org.hibernate.metamodel.mapping.internal.EntityCollectionPart;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.query.spi.QueryOptions;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.OneToOneType;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -257,10 +261,41 @@ public final class Admission {
                 || (isInNativeQuery && withEagerParts.contains(asked.getRootEntityName()))) {
             return false;
         }
+        if (withOneToOne.contains(asked.getRootEntityName())) {
+            EntityPersister own = session.getFactory().getMappingMetamodel().getEntityDescriptor(entry.getSubclass());
+            if (remembersInverse(session, own.getPropertyTypes(), own.getIdentifierType(), id)) {
+                return false;
+            }
+        }
         PersistenceContext entities = session.getPersistenceContextInternal();
         EntityHolder holder =
                 entities.isLoadFinished() ? null : entities.getEntityHolder(session.generateEntityKey(id, asked));
         return holder == null || holder.getEntityInitializer() == null;
+    }
+
+    /**
+     * A hit takes the other side of a one-to-one from the session, if that has ever seen a row with this foreign key. The row may have
+     * changed since, and a load would ask the database.
+     */
+    private static boolean remembersInverse(
+            SharedSessionContractImplementor session, Type[] properties, Type idType, Object id) {
+        for (Type property : properties) {
+            if (property instanceof CompositeType parts && remembersInverse(session, parts.getSubtypes(), idType, id)) {
+                return true;
+            }
+            if (property instanceof OneToOneType other && other.getRHSUniqueKeyPropertyName() != null) {
+                EntityUniqueKey foreignKey = new EntityUniqueKey(
+                        other.getAssociatedEntityName(),
+                        other.getRHSUniqueKeyPropertyName(),
+                        id,
+                        idType,
+                        session.getFactory());
+                if (session.getPersistenceContextInternal().getEntity(foreignKey) != null) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /**
