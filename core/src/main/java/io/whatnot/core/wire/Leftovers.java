@@ -24,6 +24,10 @@ public final class Leftovers {
     /** Netty's methods, by reflection, because this module does not depend on Netty. */
     private record ThreadLocals(Method ofThisThread, Method removeAll) {}
 
+    static {
+        startNettyWithoutFlightRecorder();
+    }
+
     private static final @Nullable ThreadLocals NETTY = findNetty();
 
     private Leftovers() {}
@@ -86,6 +90,23 @@ public final class Leftovers {
             } catch (ClassNotFoundException | LinkageError absent) {
                 // Then the allocator does not use it either.
             }
+        }
+    }
+
+    /** Netty's allocators give the JDK's Flight Recorder a listener that nobody can remove, unless a property forbids that at their start. */
+    private static void startNettyWithoutFlightRecorder() {
+        String property = "io.netty.jfr.enabled";
+        if (ClassLoader.getSystemClassLoader().equals(Leftovers.class.getClassLoader())
+                || System.getProperty(property) != null) {
+            return;
+        }
+        System.setProperty(property, "false");
+        try {
+            Class.forName("io.netty.util.internal.PlatformDependent");
+        } catch (ClassNotFoundException absent) {
+            // Then nothing uses Netty.
+        } finally {
+            System.clearProperty(property);
         }
     }
 
