@@ -216,7 +216,8 @@ final class PackageTest {
         try (Stream<Path> all = Files.walk(licences)) {
             files = all.map(file -> licences.relativize(file).toString()).toList();
         }
-        assertThat(files).contains("netty/NOTICE.txt", "rocksdbjni/LICENSE.leveldb", "commons-io-jar/META-INF/NOTICE.txt");
+        assertThat(files)
+                .contains("netty/NOTICE.txt", "rocksdbjni/LICENSE.leveldb", "commons-io-jar/META-INF/NOTICE.txt");
 
         JsonArray libraries = JsonParser.parseString(Files.readString(unpacked.resolve("sbom.json")))
                 .getAsJsonObject()

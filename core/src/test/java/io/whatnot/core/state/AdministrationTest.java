@@ -76,6 +76,7 @@ class AdministrationTest {
 
     @Test
     void cancellingARequestThatWasGrantedEndsNoLock() {
+        done(operator.raiseLevel(FeatureLevel.FIFTEENTH));
         granted(ann.lock(Target.element("/a")));
         LeaseId lease = ann.last();
         queued(bob.lock(Target.element("/a")));

@@ -19,7 +19,8 @@ public final class Licences {
         if (Set.of("Apache", "MIT-0").stream().noneMatch(licences::contains)) {
             assertThat(files)
                     .as("add the licence of %s to conf/licences: %s", library, licences)
-                    .anyMatch(file -> file.contains("LICENSE") && (library + "-jar").startsWith(file.split("/", -1)[0]));
+                    .anyMatch(
+                            file -> file.contains("LICENSE") && (library + "-jar").startsWith(file.split("/", -1)[0]));
         }
     }
 }

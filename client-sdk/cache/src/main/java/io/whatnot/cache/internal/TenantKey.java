@@ -7,7 +7,7 @@ public record TenantKey(Object tenant, Object key) {
     /** Stands for the tenant if there are several, and nothing tells them apart. Nothing may be stored for it. */
     public static final Object UNKNOWN = new Object();
 
-    /** @param tenant null in an application without tenants */
+    /** Returns the key itself if the tenant is null, as in an application without tenants. */
     public static Object of(@Nullable Object tenant, Object key) {
         return tenant == null ? key : new TenantKey(tenant, key);
     }

@@ -95,7 +95,7 @@ final class DataSourcesTest {
         assertThat(tenantOf(DataSourceChain.of(List.of(source)))).isEqualTo("only");
     }
 
-    private static Object tenantOf(DataSourceChain chain) {
+    private static @Nullable Object tenantOf(DataSourceChain chain) {
         Tenants tenants = new Tenants();
         chain.addRoutersTo(tenants);
         IN_REQUEST.set(true);

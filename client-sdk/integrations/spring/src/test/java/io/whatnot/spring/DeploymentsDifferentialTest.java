@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.InitializingBean;
@@ -139,7 +141,7 @@ final class DeploymentsDifferentialTest {
                 write.name + ", " + read.name + ", " + name,
                 side -> side.store().transactions.execute(status -> {
                     side.store().jdbc.execute("savepoint first");
-                    write.action.apply(side);
+                    var unused = write.action.apply(side);
                     side.store().entities.flush();
                     Object seen = read.action.apply(side);
                     end.accept(status, () -> side.store().jdbc.execute("rollback to savepoint first"));
@@ -241,7 +243,7 @@ final class DeploymentsDifferentialTest {
 
     /** The databases of the tenants, and the instances. */
     private static final class Side implements AutoCloseable {
-        private final LocalCluster cluster;
+        private final @Nullable LocalCluster cluster;
         private final Set<Feature> features;
         private final Map<String, DataSource> databases = new TreeMap<>();
         private final List<Store> stores = new ArrayList<>();
@@ -263,7 +265,9 @@ final class DeploymentsDifferentialTest {
             return new Store(
                     version,
                     cluster == null ? null : cluster.client("store-" + UUID.randomUUID()),
-                    features.contains(Feature.TENANTS) ? Store.router(pools) : pools.get(TENANTS.get(0)),
+                    features.contains(Feature.TENANTS)
+                            ? Store.router(pools)
+                            : Objects.requireNonNull(pools.get(TENANTS.get(0))),
                     context -> context.registerBean(
                             "migration",
                             InitializingBean.class,

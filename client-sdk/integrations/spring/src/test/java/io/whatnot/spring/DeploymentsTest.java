@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -278,7 +279,8 @@ final class DeploymentsTest {
     @Test
     void aBeanExplainsTheSignAndMayUseACacheItself() {
         AtomicReference<Store.Services> services = new AtomicReference<>();
-        CurrentTenant tenant = () -> services.get().note(2, () -> "tenant ") + Store.TENANT.get();
+        CurrentTenant tenant =
+                () -> Objects.requireNonNull(services.get()).note(2, () -> "tenant ") + Store.TENANT.get();
         Store store =
                 start(Store.Version.OLD, database, context -> context.registerBean(CurrentTenant.class, () -> tenant));
         services.set(store.services);

@@ -17,6 +17,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.stat.Statistics;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
@@ -67,7 +68,7 @@ final class Store implements AutoCloseable {
     /** @param client null without caches */
     Store(
             Version version,
-            NamespaceManager client,
+            @Nullable NamespaceManager client,
             DataSource database,
             Consumer<AnnotationConfigApplicationContext> more,
             String... properties) {

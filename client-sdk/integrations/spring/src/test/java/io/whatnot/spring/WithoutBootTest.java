@@ -54,7 +54,9 @@ final class WithoutBootTest {
 
     private static <T> T stub(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> DispatcherType.REQUEST));
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> method.getName().equals("isOpen") ? true : DispatcherType.REQUEST));
     }
 
     @Test

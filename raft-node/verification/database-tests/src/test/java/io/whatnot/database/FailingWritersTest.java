@@ -120,7 +120,7 @@ final class FailingWritersTest {
     private void awaitEndOfTheWritersSession() {
         Namespace namespace = observer.namespace("writers");
         eventually(
-                () -> assertThat(namespace.subtree("/caches")).noneMatch(element -> element.ephemeralSession() != 0));
+                () -> assertThat(namespace.subtree("/caches")).noneMatch(element -> element.ephemeralSession() != 0 && element.actor().name().equals("writer")));
     }
 
     static Stream<Arguments> faults() {

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * class which no caller can name, such as a view, is a usual collection of the same kind.
  */
 final class Containers {
+    @SuppressWarnings("JdkObsolete") // a copy has the class of its original
     private static final Map<Class<?>, Supplier<Collection<@Nullable Object>>> COLLECTIONS = Map.of(
             ArrayList.class, ArrayList::new,
             LinkedList.class, LinkedList::new,

@@ -78,7 +78,7 @@ public final class Copier {
         this.plain = plain;
     }
 
-    /** @throws Refusal if a part of it can't be copied */
+    /** Returns a deep copy, or throws a {@link Refusal} if a part of the value can't be copied. */
     public Object copy(Object value) {
         Run run = Objects.requireNonNullElseGet(idle.poll(), Run::new);
         try {
@@ -161,6 +161,7 @@ public final class Copier {
             return serializerOf(type);
         }
 
+        @SuppressWarnings("JavaUtilDate") // the users' values have dates
         private Serializer<?> serializerOf(Class<?> type) {
             if (type.isArray() || KNOWN_TO_KRYO.contains(type) || EnumSet.class.isAssignableFrom(type)) {
                 return super.getDefaultSerializer(type);
@@ -214,7 +215,8 @@ public final class Copier {
             Object copy;
             try {
                 for (int i = 0; i < parts.length; i++) {
-                    parts[i] = copy(Immutables.read(fields[i], original));
+                    Object part = Immutables.read(fields[i], original);
+                    parts[i] = part == null ? null : copy(part);
                 }
                 copy = canonical.newInstance(parts);
             } catch (ReflectiveOperationException e) {

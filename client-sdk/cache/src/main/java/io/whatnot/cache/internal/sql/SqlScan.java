@@ -39,6 +39,8 @@ public final class SqlScan {
     }
 
     /**
+     * Scans one or more statements.
+     *
      * @param isRelevant tells the names of tables, and their words, from those that the scan may forget
      * @param isDialectTested false lets a verb count in any place
      */

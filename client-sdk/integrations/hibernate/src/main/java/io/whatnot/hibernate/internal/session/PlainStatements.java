@@ -118,7 +118,7 @@ public final class PlainStatements implements SecondLevelCache {
 
         @Override
         public void end() {
-            for (long group : groups) {
+            for (long group : List.copyOf(groups)) {
                 if (groups.remove(group)) {
                     uncommitted.computeIfPresent(group, (same, count) -> count == 1 ? null : count - 1);
                 }

@@ -72,7 +72,8 @@ public final class RowListener implements MutationExecutorService {
                 return Interception.proceed(executor, method, arguments);
             }
             note(context, statements, executor.getJdbcValueBindings(), (TableInclusionChecker) arguments[2]);
-            Object result = context.withOwnStatements(() -> Interception.proceed(executor, method, arguments));
+            Object result = context.<@Nullable Object, Throwable>withOwnStatements(
+                    () -> Interception.proceed(executor, method, arguments));
             if (result instanceof GeneratedValues generated
                     && statements.getMutationTarget() instanceof EntityPersister entity) {
                 Object id = generated.getGeneratedValue(entity.getIdentifierMapping());
