@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts embedded nodes for the SDK. Unlike {@link NodeMain}, it changes only settings of the Raft library. */
 public final class ApplicationNodes implements NodeStarter {
+    static {
+        Leftovers.prepareNetty();
+    }
+
     @Override
     public EmbeddedNode start(
             Map<String, String> settings, @Nullable Consumer<AuditRecord> audit, Consumer<String> fatal)

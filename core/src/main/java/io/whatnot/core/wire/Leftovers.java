@@ -25,7 +25,7 @@ public final class Leftovers {
     private record ThreadLocals(Method ofThisThread, Method removeAll) {}
 
     static {
-        startNettyWithoutFlightRecorder();
+        prepareNetty();
     }
 
     private static final @Nullable ThreadLocals NETTY = findNetty();
@@ -93,8 +93,11 @@ public final class Leftovers {
         }
     }
 
-    /** Netty's allocators give the JDK's Flight Recorder a listener that nobody can remove, unless a property forbids that at their start. */
-    private static void startNettyWithoutFlightRecorder() {
+    /**
+     * Must run before the first use of Netty. Its allocators give the JDK's Flight Recorder a listener that nobody can remove, unless a
+     * property forbids that while Netty initializes itself.
+     */
+    public static void prepareNetty() {
         String property = "io.netty.jfr.enabled";
         if (ClassLoader.getSystemClassLoader().equals(Leftovers.class.getClassLoader())
                 || System.getProperty(property) != null) {
