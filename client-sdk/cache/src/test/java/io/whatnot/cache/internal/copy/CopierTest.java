@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class CopierTest {
     private final Copier copier = new Copier(UnaryOperator.identity());
 
-    record Pair(Object first, Object second) {}
+    record Pair(Object first, @Nullable Object second) {}
 
     record Defensive(List<Object> parts) {
         Defensive {
@@ -65,7 +66,7 @@ final class CopierTest {
 
     static final class Member {
         Set<Member> colleagues = new HashSet<>();
-        String name;
+        String name = "";
 
         @Override
         public boolean equals(Object other) {

@@ -72,8 +72,9 @@ public final class RowListener implements MutationExecutorService {
                 return Interception.proceed(executor, method, arguments);
             }
             note(context, statements, executor.getJdbcValueBindings(), (TableInclusionChecker) arguments[2]);
-            Object result = context.<@Nullable Object, Throwable>withOwnStatements(
-                    () -> Interception.proceed(executor, method, arguments));
+            SessionContext.Sending<@Nullable Object, Throwable> sending =
+                    () -> Interception.proceed(executor, method, arguments);
+            Object result = context.withOwnStatements(sending);
             if (result instanceof GeneratedValues generated
                     && statements.getMutationTarget() instanceof EntityPersister entity) {
                 Object id = generated.getGeneratedValue(entity.getIdentifierMapping());
