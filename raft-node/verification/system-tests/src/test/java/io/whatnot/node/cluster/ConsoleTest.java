@@ -23,16 +23,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The console in a browser, Chromium, while clients use the cluster. */
 @Timeout(180)
-@EnabledIf(
-        value = "io.whatnot.node.cluster.Browser#isInstalled",
-        disabledReason =
-                "there is no chromium with chromedriver: install Debian's packages chromium and chromium-driver")
+@NeedsBrowser
 @StartsProcesses
 final class ConsoleTest {
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -1,5 +1,7 @@
 package io.whatnot.node.cluster;
 
+import static io.whatnot.node.cluster.SecuredConsole.LONG;
+import static io.whatnot.node.cluster.SecuredConsole.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,19 +9,14 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
-import io.whatnot.client.Tls;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
-import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.StartsProcesses;
-import io.whatnot.core.wire.TrialAuthority;
-import io.whatnot.node.config.NodeConfig;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -29,62 +26,38 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console shows what is stored, marks what it does not know, and acts only on what the operator has seen. Three nodes, with access control. */
 @Tag("slow")
 @Timeout(300)
-@EnabledIf(
-        value = "io.whatnot.node.cluster.Browser#isInstalled",
-        disabledReason =
-                "there is no chromium with chromedriver: install Debian's packages chromium and chromium-driver")
+@NeedsBrowser
 @StartsProcesses
 final class ConsoleTruthTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration LONG = Duration.ofHours(1);
-    private static final String PASSWORD = "a long password";
-
     @TempDir
     static Path folder;
 
     private static TestCluster cluster;
-    private static List<String> addresses;
+    private static SecuredConsole console;
     private static NamespaceManager ada;
     private static Browser browser;
 
-    private final List<NamespaceManager> clients = new ArrayList<>();
-
     @BeforeAll
     static void start() throws Exception {
-        TrialAuthority authority = TrialAuthority.in(folder);
-        authority.issueForNodes("node", "test", List.of("127.0.0.1"), Duration.ofDays(1));
-        authority.issueForClient("ada", Duration.ofDays(1));
         cluster = TestCluster.of(folder.resolve("cluster"), 3);
-        addresses = FreePorts.endpoints(3);
-        cluster.http(addresses);
-        cluster.tls(new NodeConfig.Tls(
-                folder.resolve("node.pem"), folder.resolve("node.key"), folder.resolve("ca.pem"), false));
-        cluster.access(new NodeConfig.Access(List.of("ada"), null, null, null));
-        cluster.startAll();
-        ada = connect("setup");
-        ada.access().setPassword("ada", PASSWORD.toCharArray());
-        browser = Browser.start();
+        console = new SecuredConsole(folder, cluster);
+        ada = console.ada();
+        browser = console.browser();
     }
 
     @AfterAll
     static void stop() {
-        if (browser != null) {
-            browser.close();
-        }
-        ada.close();
-        cluster.close();
+        console.close();
     }
 
     @AfterEach
     void noScriptHasFailed() {
-        clients.forEach(NamespaceManager::close);
-        assertThat(browser.errors()).allMatch(error -> error.contains("/api/v1/") || error.contains("/favicon.ico"));
+        console.endTest();
     }
 
     // ---- values and names
@@ -93,7 +66,7 @@ final class ConsoleTruthTest {
     void aValueAndANameAreShownAsTheyAreStored() throws Exception {
         String stored = "{\"id\":1234567890123456789,\"price\":19.90,\"id\":1e400}";
         ada.namespace("values").put("/a  b/100%", Value.of(stored));
-        open("ada", "tree/values/a%20%20b/100%");
+        console.open("ada", "tree/values/a%20%20b/100%");
 
         browser.awaitText(".details pre", stored);
         assertThat(browser.run("return document.querySelectorAll('.row .path')[1].innerText"))
@@ -105,7 +78,7 @@ final class ConsoleTruthTest {
     @Test
     void aSearchMarksTheRightLettersAndSaysWhenItRan() throws Exception {
         ada.namespace("search").put("/city", Value.of("İİİ Needle"));
-        open("ada", "tree/search");
+        console.open("ada", "tree/search");
         browser.type(".tree input", "needle");
 
         browser.awaitText(".matches mark", "Needle\n");
@@ -115,7 +88,7 @@ final class ConsoleTruthTest {
     @Test
     void timesRunAlsoInAQuietCluster() throws Exception {
         ada.namespace("times").put("/a", Value.of("x"), Put.with().ttl(Duration.ofSeconds(59)));
-        open("ada", "tree/times/a");
+        console.open("ada", "tree/times/a");
 
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(browser.text(".details dl"))
@@ -132,7 +105,7 @@ final class ConsoleTruthTest {
     void eventsThatThePageHasDroppedAreNamedAndItsFilterIgnoresCase() throws Exception {
         Namespace namespace = ada.namespace("events");
         namespace.put("/First", Value.of("x"));
-        open("ada", "events/events");
+        console.open("ada", "events/events");
         browser.type(".events input", "fIRST");
         browser.awaitText("td.path", "/First");
         browser.click(".events button", "Pause");
@@ -147,13 +120,13 @@ final class ConsoleTruthTest {
     @Test
     void theTreeShowsLocksOnUnregisteredPathsWithAllTheirHoldersAndTargets() throws Exception {
         for (String name : List.of("anna", "ben", "cleo")) {
-            client(name, "marks").lease("/jobs").prefix().shared().acquire();
+            console.client(name, "marks").lease("/jobs").prefix().shared().acquire();
         }
-        queue(client("billing", "marks"), "/jobs/invoice");
-        client("mover", "marks")
+        queue(console.client("billing", "marks"), "/jobs/invoice");
+        console.client("mover", "marks")
                 .leaseAll(Target.element("/x/1"), Target.element("/x/2"), Target.element("/y"))
                 .acquire();
-        open("ada", "tree/marks");
+        console.open("ada", "tree/marks");
 
         browser.awaitText(".row", "anna", "ben", "cleo", "invoice1 waiting", "1● mover", "2● mover", "y● mover");
         browser.click("nav a", "Locks");
@@ -165,11 +138,11 @@ final class ConsoleTruthTest {
 
     @Test
     void aFilterKeepsTheHolderBehindAWaitingPrefix() throws Exception {
-        client("holder", "chain").lease("/a/1").acquire();
-        client("all", "chain").lease("/a").prefix().waitTimeout(LONG).acquireAsync();
-        open("ada", "locks/chain");
+        console.client("holder", "chain").lease("/a/1").acquire();
+        console.client("all", "chain").lease("/a").prefix().waitTimeout(LONG).acquireAsync();
+        console.open("ada", "locks/chain");
         browser.awaitText(".toolbar", "1 held, 1 waiting");
-        queue(client("last", "chain"), "/a/2");
+        queue(console.client("last", "chain"), "/a/2");
         browser.type(".toolbar input", "last");
 
         browser.awaitText(".held", "holder", "last has waited");
@@ -178,9 +151,9 @@ final class ConsoleTruthTest {
 
     @Test
     void cancellingARequestThatWasGrantedMeanwhileEndsNothing() throws Exception {
-        LeaseContext first = client("first", "cancel").lease("/a").acquire();
-        CompletableFuture<LeaseContext> second = queue(client("second", "cancel"), "/a");
-        open("ada", "locks/cancel");
+        LeaseContext first = console.client("first", "cancel").lease("/a").acquire();
+        CompletableFuture<LeaseContext> second = queue(console.client("second", "cancel"), "/a");
+        console.open("ada", "locks/cancel");
         browser.click(".request button", "Cancel");
         browser.awaitText("dialog", "Cancel this request?");
         first.close();
@@ -193,8 +166,8 @@ final class ConsoleTruthTest {
 
     @Test
     void aDialogSendsOneRequestAndShowsThatItWaits() throws Exception {
-        client("holder", "dialog").lease("/a").acquire();
-        open("ada", "locks/dialog");
+        console.client("holder", "dialog").lease("/a").acquire();
+        console.open("ada", "locks/dialog");
         browser.click(".held button", "End");
         browser.awaitText("dialog", "End this lock?");
         browser.run("""
@@ -215,7 +188,7 @@ final class ConsoleTruthTest {
     @Test
     void aHiddenPageFreesItsConnectionAndKeepsItsPlace() throws Exception {
         putMany(ada.namespace("hidden"), 1_500);
-        open("ada", "tree/hidden/many/1400");
+        console.open("ada", "tree/hidden/many/1400");
         browser.awaitText(".row.selected", "1400");
         hide(true);
         await().atMost(SOON).until(() -> cluster.node(0).status().getWatches() == 0);
@@ -233,9 +206,9 @@ final class ConsoleTruthTest {
 
     @Test
     void aRestartedNodeKeepsTheUserSignedInAndMarksTheWaitsThatItHasMissed() throws Exception {
-        client("holder", "restart").lease("/a").acquire();
-        queue(client("waiter", "restart"), "/a");
-        open("ada", "timeline/restart");
+        console.client("holder", "restart").lease("/a").acquire();
+        queue(console.client("waiter", "restart"), "/a");
+        console.open("ada", "timeline/restart");
         browser.awaitText(".wait", "waiter", "still waits");
         assertThat(browser.text(".wait")).doesNotContain("at least");
         browser.run(
@@ -253,39 +226,21 @@ final class ConsoleTruthTest {
 
     @Test
     void aUserSeesOnlyWhatTheCurrentRightsAllowAndLeavesNothingBehind() throws Exception {
-        ada.access().add("readers", Permission.allow("rights", "/", Right.READ, Right.WATCH));
-        ada.access().grant("bob", "readers");
-        ada.access().setPassword("bob", PASSWORD.toCharArray());
+        console.addUser("bob", Permission.allow("rights", "/", Right.READ, Right.WATCH));
         ada.namespace("rights").put("/salary", Value.of("a secret"));
-        client("holder", "rights").lease("/a").acquire();
-        open("bob", "tree/rights/a");
+        console.client("holder", "rights").lease("/a").acquire();
+        console.open("bob", "tree/rights/a");
         browser.awaitText(".details .held", "holder");
         browser.awaitText(".rows", "a secret");
         assertThat(browser.text(".held button")).isEmpty();
 
-        ada.access().add("readers", Permission.deny("rights", "/salary", Right.READ, Right.WATCH));
+        ada.access().add("role-of-bob", Permission.deny("rights", "/salary", Right.READ, Right.WATCH));
         await().atMost(SOON)
                 .untilAsserted(() ->
                         assertThat(browser.text(".rows")).contains("holder").doesNotContain("a secret"));
         browser.click("header button", "Sign out");
         browser.awaitText(".login", "Sign in");
         assertThat(browser.run("return location.hash + localStorage.length")).isEqualTo("#/cluster0");
-    }
-
-    private static NamespaceManager connect(String name) {
-        return NamespaceManager.builder()
-                .name(name)
-                .tls(Tls.trusting(folder.resolve("ca.pem"))
-                        .showing(folder.resolve("ada.pem"), folder.resolve("ada.key")))
-                .requestTimeout(SOON)
-                .sessionTtl(SOON)
-                .connect(cluster.endpoints());
-    }
-
-    private Namespace client(String name, String namespace) {
-        NamespaceManager client = connect(name);
-        clients.add(client);
-        return client.namespace(namespace);
     }
 
     private static CompletableFuture<LeaseContext> queue(Namespace namespace, String path) {
@@ -297,9 +252,5 @@ final class ConsoleTruthTest {
                 .mapToObj(i -> namespace.putAsync("/many/%04d".formatted(i), Value.of("x"), Put.with()))
                 .toList()
                 .forEach(CompletableFuture::join);
-    }
-
-    private static void open(String user, String place) {
-        browser.signIn("https://" + addresses.get(0), place, user, PASSWORD);
     }
 }

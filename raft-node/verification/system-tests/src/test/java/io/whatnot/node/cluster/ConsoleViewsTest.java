@@ -1,5 +1,7 @@
 package io.whatnot.node.cluster;
 
+import static io.whatnot.node.cluster.SecuredConsole.LONG;
+import static io.whatnot.node.cluster.SecuredConsole.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,18 +9,14 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
-import io.whatnot.client.Tls;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.StartsProcesses;
-import io.whatnot.core.wire.TrialAuthority;
-import io.whatnot.node.config.NodeConfig;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -28,79 +26,54 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** What each view of the console shows to an administrator and to the user of a team. One node, with access control. */
 @Tag("thorough")
 @Timeout(300)
-@EnabledIf(
-        value = "io.whatnot.node.cluster.Browser#isInstalled",
-        disabledReason =
-                "there is no chromium with chromedriver: install Debian's packages chromium and chromium-driver")
+@NeedsBrowser
 @StartsProcesses
 final class ConsoleViewsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration LONG = Duration.ofHours(1);
-    private static final String PASSWORD = "a long password";
     private static final String HOSTILE = "<img src=x onerror=alert(1)>";
 
     @TempDir
     static Path folder;
 
     private static TestCluster cluster;
-    private static String address;
+    private static SecuredConsole console;
     private static NamespaceManager ada;
     private static Browser browser;
 
-    private final List<NamespaceManager> clients = new ArrayList<>();
-
     @BeforeAll
     static void start() throws Exception {
-        TrialAuthority authority = TrialAuthority.in(folder);
-        authority.issueForNodes("node", "test", List.of("127.0.0.1"), Duration.ofDays(1));
-        authority.issueForClient("ada", Duration.ofDays(1));
         cluster = TestCluster.of(folder.resolve("cluster"), 1);
-        address = FreePorts.endpoint();
-        cluster.http(List.of(address));
-        cluster.tls(new NodeConfig.Tls(
-                folder.resolve("node.pem"), folder.resolve("node.key"), folder.resolve("ca.pem"), false));
-        cluster.access(new NodeConfig.Access(List.of("ada"), null, null, null));
-        cluster.startAll();
-        ada = connect("setup");
-        ada.access().setPassword("ada", PASSWORD.toCharArray());
-        browser = Browser.start();
+        console = new SecuredConsole(folder, cluster);
+        ada = console.ada();
+        browser = console.browser();
     }
 
     @AfterAll
     static void stop() {
-        if (browser != null) {
-            browser.close();
-        }
-        ada.close();
-        cluster.close();
+        console.close();
     }
 
     @AfterEach
     void noScriptHasFailed() {
-        clients.forEach(NamespaceManager::close);
+        console.endTest();
         assertThat(browser.count("main img")).isZero();
-        assertThat(browser.errors())
-                .filteredOn(error -> !error.contains("/favicon.ico")) // for /livez, which names no icon
-                .allMatch(error -> error.contains("/api/v1/"), "is a request that was refused");
     }
 
     @Test
     void fiftyWaitingRequestsAreGroupedNumberedAndKeepTheirWholeNames() throws Exception {
-        client("report", "busy").lease("/orders").prefix().owner("main").acquire();
-        List<Namespace> pods =
-                List.of(client("checkout-7d9f8b6c5-m8zpl", "busy"), client("checkout-7d9f8b6c5-m8zpq", "busy"));
+        console.client("report", "busy").lease("/orders").prefix().owner("main").acquire();
+        List<Namespace> pods = List.of(
+                console.client("checkout-7d9f8b6c5-m8zpl", "busy"), console.client("checkout-7d9f8b6c5-m8zpq", "busy"));
         for (int i = 0; i < 50; i++) {
             queue(pods.get(i % 2), "/orders/" + i % 5, "thread-" + i);
         }
 
-        open("ada", "locks/busy");
+        console.open("ada", "locks/busy");
 
         browser.awaitText(".toolbar", "1 held, 50 waiting");
         assertThat(browser.text(".held header")).containsPattern("for \\d+ (s|min)");
@@ -122,13 +95,19 @@ final class ConsoleViewsTest {
 
     @Test
     void aRequestBehindAnotherRequestIsShownAndAPauseKeepsIt() throws Exception {
-        LeaseContext first = client("first", "chain").lease("/a/1").owner("o").acquire();
-        queue(client(HOSTILE, "chain"), "/a/1", "o");
-        open("ada", "locks/chain");
+        LeaseContext first =
+                console.client("first", "chain").lease("/a/1").owner("o").acquire();
+        queue(console.client(HOSTILE, "chain"), "/a/1", "o");
+        console.open("ada", "locks/chain");
         browser.awaitText(".toolbar", "1 held, 1 waiting");
-        client("all", "chain").lease("/a").prefix().owner("o").waitTimeout(LONG).acquireAsync();
+        console.client("all", "chain")
+                .lease("/a")
+                .prefix()
+                .owner("o")
+                .waitTimeout(LONG)
+                .acquireAsync();
         browser.awaitText(".toolbar", "1 held, 2 waiting");
-        queue(client("last", "chain"), "/a/2", "o");
+        queue(console.client("last", "chain"), "/a/2", "o");
 
         browser.awaitText(".held", HOSTILE, "because all, o waits before it for /a");
         assertThat(browser.text(".graph li li li")).contains("last, o waits for /a/2");
@@ -144,15 +123,15 @@ final class ConsoleViewsTest {
 
     @Test
     void clientsThatWaitInACircleAreShownOnce() throws Exception {
-        Namespace left = client("left", "circle");
-        Namespace right = client("right", "circle");
+        Namespace left = console.client("left", "circle");
+        Namespace right = console.client("right", "circle");
         left.lease("/a").owner("o").acquire();
         right.lease("/b").owner("o").acquire();
         ada.admin().deadlockBreak("circle", false);
         queue(left, "/b", "o");
         queue(right, "/a", "o");
 
-        open("ada", "locks/circle");
+        console.open("ada", "locks/circle");
 
         browser.awaitText(".graph", "wait in a circle", "holds /a, and waits for /b", "holds /b, and waits for /a");
         assertThat(browser.count(".graph .box")).isEqualTo(2);
@@ -160,12 +139,12 @@ final class ConsoleViewsTest {
 
     @Test
     void theTreeMarksFoldersAndTheLocksBelowThemAndFindsAValue() throws Exception {
-        Namespace namespace = client("worker", "tree");
+        Namespace namespace = console.client("worker", "tree");
         namespace.put("/folder/deep/job", Value.of("a Needle in " + HOSTILE));
         namespace.put("/leaf", Value.of("x"));
         namespace.lease("/folder/deep/job").acquire();
 
-        open("ada", "tree/tree");
+        console.open("ada", "tree/tree");
 
         browser.awaitText(".row", "▸folder○ 1 held below", "\nleafx\n");
         namespace.put("/leaf/child", Value.of("y"));
@@ -188,21 +167,21 @@ final class ConsoleViewsTest {
                 .toList()
                 .forEach(CompletableFuture::join);
 
-        open("ada", "events/quiet");
+        console.open("ada", "events/quiet");
         browser.awaitText("td.path", "/earlier");
         quiet.put("/later", Value.of("2"));
 
         browser.awaitText("td.path", "/later\n/earlier\n");
         assertThat(browser.text("td time").lines()).allMatch(time -> time.matches(".*\\d\\d:\\d\\d:\\d\\d"));
 
-        open("ada", "tree");
+        console.open("ada", "tree");
         browser.awaitText(".namespace option:checked", "loud"); // it has the most elements
     }
 
     @Test
     void anElementLinksToItsWaitsWithWhoBlockedThemAndHowTheyEnded() throws Exception {
-        Namespace indexer = client("indexer", "past");
-        Namespace billing = client("billing", "past");
+        Namespace indexer = console.client("indexer", "past");
+        Namespace billing = console.client("billing", "past");
         indexer.put("/jobs/invoice", Value.of("x"));
         indexer.lease("/other").acquire();
         queue(billing, "/other", "elsewhere");
@@ -217,7 +196,7 @@ final class ConsoleViewsTest {
         all.close();
         granted.get().close();
 
-        open("ada", "tree/past/jobs/invoice");
+        console.open("ada", "tree/past/jobs/invoice");
         browser.click(".details a", "Timeline");
 
         browser.awaitText(".wait", "billing, patient", "behind indexer, main, which held ◆ /jobs", "granted");
@@ -237,12 +216,12 @@ final class ConsoleViewsTest {
 
     @Test
     void aUserWithOneSubtreeAndADenyRuleSeesThatPartInEveryView() throws Exception {
-        user(
+        console.addUser(
                 "alice",
                 Permission.allow("teams", "/all/a", Right.READ, Right.WATCH),
                 Permission.deny("teams", "/all/a/secret", Right.READ, Right.WATCH),
                 Permission.deny("teams", "/all/a/job/secret", Right.READ, Right.WATCH));
-        Namespace worker = client("worker", "teams");
+        Namespace worker = console.client("worker", "teams");
         for (String path : List.of("/all/a/job/secret", "/all/a/secret", "/all/secret")) {
             worker.put(path, Value.of("secret"));
         }
@@ -251,7 +230,7 @@ final class ConsoleViewsTest {
             queue(worker, path, "waiter for " + path);
         }
 
-        open("alice", "tree");
+        console.open("alice", "tree");
         browser.awaitText(".user", "alice");
         browser.awaitText(".row", "▾all", "▾a", "\njob● worker");
         browser.click(".row", "job");
@@ -276,11 +255,11 @@ final class ConsoleViewsTest {
 
     @Test
     void eachViewShowsARefusalAsARefusal() throws Exception {
-        user("bob", Permission.allow("closed", "/mine", Right.WRITE));
-        client("worker", "closed").lease("/theirs").acquire();
+        console.addUser("bob", Permission.allow("closed", "/mine", Right.WRITE));
+        console.client("worker", "closed").lease("/theirs").acquire();
 
         for (String view : List.of("tree", "locks", "timeline", "events")) {
-            open("bob", view + "/closed/theirs");
+            console.open("bob", view + "/closed/theirs");
 
             browser.awaitText(".refusal", "PERMISSION_DENIED", "bob");
             assertThat(browser.text("main"))
@@ -291,7 +270,7 @@ final class ConsoleViewsTest {
 
     @Test
     void theClusterPageHasTheElectionAndChartsFromBeforeItWasOpened() {
-        open("ada", "cluster");
+        console.open("ada", "cluster");
 
         browser.awaitText(".log", "n1 leads, elected in term", " ago");
         browser.awaitText(".user", "ada", "administrator");
@@ -330,32 +309,8 @@ final class ConsoleViewsTest {
         }
     }
 
-    private static NamespaceManager connect(String name) {
-        return NamespaceManager.builder()
-                .name(name)
-                .tls(Tls.trusting(folder.resolve("ca.pem"))
-                        .showing(folder.resolve("ada.pem"), folder.resolve("ada.key")))
-                .requestTimeout(SOON)
-                .sessionTtl(SOON)
-                .connect(cluster.endpoints());
-    }
-
-    private Namespace client(String name, String namespace) {
-        NamespaceManager client = connect(name);
-        clients.add(client);
-        return client.namespace(namespace);
-    }
-
     private static CompletableFuture<LeaseContext> queue(Namespace namespace, String path, String owner) {
         return namespace.lease(path).owner(owner).waitTimeout(LONG).acquireAsync();
-    }
-
-    private static void user(String name, Permission... permissions) throws InterruptedException {
-        for (Permission permission : permissions) {
-            ada.access().add("role-of-" + name, permission);
-        }
-        ada.access().grant(name, "role-of-" + name);
-        ada.access().setPassword(name, PASSWORD.toCharArray());
     }
 
     @Test
@@ -365,7 +320,7 @@ final class ConsoleViewsTest {
         Namespace keys = ada.namespace("keys");
         keys.put("/first/%/100%25", Value.of(new byte[] {'k', '8', 's', 0, 1}, ""));
         keys.put("/first", Value.of("a key above a key"));
-        open("ada", "tree/keys/first/%25/100%2525");
+        console.open("ada", "tree/keys/first/%25/100%2525");
         browser.awaitText(".details", "/first/%/100%25", "binary data", "6b 38 73 00 01");
         browser.awaitText(".rows", "a key above a key", "100%25");
 
@@ -380,10 +335,6 @@ final class ConsoleViewsTest {
         keys.delete("/first/%/100%25");
         await().atMost(SOON).until(() -> browser.count(".row") == 1);
         browser.awaitText(".details", "No key has this path");
-    }
-
-    private static void open(String user, String place) {
-        browser.signIn("https://" + address, place, user, PASSWORD);
     }
 
     /** Waits until the page has asked for the status three more times. */
