@@ -32,6 +32,11 @@ final class Periods {
         }
     }
 
+    /** Forgets the period that has not ended, if there is one. */
+    void dropOngoing() {
+        began = null;
+    }
+
     /** All periods. One that has not ended lasts until now. */
     List<Period> until(long nowEpochMillis) {
         List<Period> all = new ArrayList<>(ended);

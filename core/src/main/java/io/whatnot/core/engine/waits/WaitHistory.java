@@ -137,7 +137,10 @@ public final class WaitHistory {
         appliedEpochMillis = now;
         sinceEpochMillis = startsAnew ? now : sinceEpochMillis;
         timeOfDay.applied(after.timeMillis(), now);
-        recoveries.set(after.isRecovering() && !startsAnew, now); // a replayed one may have ended long ago
+        if (startsAnew) {
+            recoveries.dropOngoing(); // a replayed recovery may have ended long ago
+        }
+        recoveries.set(after.isRecovering(), now);
     }
 
     /** Notes whether this node knows a leader. Without one, requests wait before they reach a queue. */

@@ -250,6 +250,28 @@ class WaitHistoryTest {
     }
 
     @Test
+    void aRecoveryThatHadEndedBeforeTheStartIsNotReported() {
+        isReplaying = true;
+        machine.reform(2, 0);
+        pass(Machine.SESSION_TTL);
+        isReplaying = false;
+        pass(1_000);
+
+        assertThat(ask("/").periods()).isEmpty();
+    }
+
+    @Test
+    void aRecoveryThatGoesOnAfterTheStartIsReportedFromThen() {
+        isReplaying = true;
+        machine.reform(2, 60_000);
+        pass(100);
+        isReplaying = false;
+        pass(Machine.SESSION_TTL);
+
+        assertThat(ask("/").periods()).containsExactly(new Period(Period.Kind.RECOVERY, at(1_100), at(wall)));
+    }
+
+    @Test
     void entriesThatAreAppliedLateGetTheirOwnTimeOfDay() {
         wall += 60_000;
         applyLate(60_000);
