@@ -36,9 +36,10 @@ final class ClusterTokens {
     /**
      * Verifies a token and returns its user.
      *
-     * @throws TokenException if the token is invalid or has expired
+     * @param revision the revision of the state that {@code access} belongs to
+     * @throws TokenException if the token is invalid, has expired, or is newer than that state
      */
-    static Identity check(Access access, String token, long nowMillis) throws TokenException {
+    static Identity check(Access access, long revision, String token, long nowMillis) throws TokenException {
         int end = token.lastIndexOf('.');
         if (end < PREFIX.length()
                 || !MessageDigest.isEqual(
@@ -52,8 +53,12 @@ final class ClusterTokens {
         if (nowMillis >= until) {
             throw new TokenException("the token has expired; log in again");
         }
+        long since = Long.parseLong(claims[0]);
+        if (since > revision) {
+            throw TokenException.nodeIsBehind();
+        }
         Account account = access.account(claims[2]);
-        if (account == null || account.since() != Long.parseLong(claims[0])) {
+        if (account == null || account.since() != since) {
             throw new TokenException("the user " + claims[2]
                     + " was removed, or got a new password after the token was issued; log in again");
         }

@@ -87,13 +87,12 @@ public final class Gatekeeper {
         State state = engine.lastKnownState();
         if (token.startsWith(ClusterTokens.PREFIX)) {
             if (!state.access().isOn() && isRequired) {
-                throw new TokenException(
-                        "this node has not caught up yet, so it can't check the token; try again", true);
+                throw TokenException.nodeIsBehind();
             } else if (!state.access().isOn()) {
                 throw new TokenException(
                         "access control is not enabled yet, and the token is from an earlier time; log in again");
             }
-            return ClusterTokens.check(state.access(), token, clock.millis());
+            return ClusterTokens.check(state.access(), state.revision(), token, clock.millis());
         }
         if (jsonWebTokens == null) {
             throw new TokenException("this node does not accept tokens of other issuers: log in with a password, or set"

@@ -10,9 +10,13 @@ public final class TokenException extends Exception {
         this(message, false);
     }
 
-    TokenException(String message, boolean isPassing) {
+    private TokenException(String message, boolean isPassing) {
         super(message);
         this.isPassing = isPassing;
+    }
+
+    static TokenException nodeIsBehind() {
+        return new TokenException("this node has not caught up yet, so it can't check the token; try again", true);
     }
 
     /** Whether the same token may work later. */

@@ -146,7 +146,7 @@ public final class AccessTargets {
             text = text.replaceFirst("\\*", part);
         }
         try {
-            Identity identity = ClusterTokens.check(access, text, 1);
+            Identity identity = ClusterTokens.check(access, 7, text, 1);
             require(text.startsWith(good.substring(0, good.lastIndexOf('.'))), "accepted: " + text + " as " + identity);
         } catch (TokenException refused) {
             require(!String.valueOf(refused.getMessage()).isBlank(), "refused without a word");

@@ -1,6 +1,7 @@
 package io.whatnot.node.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.ScriptedLog;
@@ -8,17 +9,20 @@ import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.base.ReplicatedLog.ReadIndexCallback;
 import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.PasswordHash;
 import io.whatnot.core.state.Machine;
+import io.whatnot.core.state.access.Access;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.net.PeerChannels;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that is behind must not call a new password wrong: clients give up at that. */
+/** A node that is behind must not call a new password or its token wrong: clients give up at that. */
 final class GatekeeperTest {
     private final ScriptedLog log = new ScriptedLog();
     private final GrpcWire nowhere = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop);
@@ -74,6 +78,34 @@ final class GatekeeperTest {
         answerReads(read -> read.failed("no leader"));
 
         assertThat(outcomes).hasExactlyElementsOfTypes(Passwords.Outcome.Wrong.class, Passwords.Outcome.Token.class);
+    }
+
+    @Test
+    void aTokenOfAPasswordThatTheNodeHasNotAppliedMayWorkLater() throws TokenException {
+        String token = newToken();
+        assertThatExceptionOfType(TokenException.class)
+                .isThrownBy(() -> gatekeeper.check(token))
+                .matches(TokenException::isPassing);
+
+        engine.restored(2, leader.state());
+        assertThat(gatekeeper.check(token).user()).isEqualTo("ada");
+    }
+
+    @Test
+    void aTokenOfAnEarlierPasswordIsRefusedForGood() {
+        String token = newToken();
+        leader.openAs("ada")
+                .send(new AccessCommand.SetPassword("ada", PasswordHash.of("a new password".toCharArray())));
+        engine.restored(2, leader.state());
+
+        assertThatExceptionOfType(TokenException.class)
+                .isThrownBy(() -> gatekeeper.check(token))
+                .matches(refusal -> !refusal.isPassing());
+    }
+
+    private String newToken() {
+        Access access = leader.state().access();
+        return ClusterTokens.issue(access, Objects.requireNonNull(access.account("ada")), System.currentTimeMillis());
     }
 
     private void answerReads(Consumer<ReadIndexCallback> answer) {
