@@ -68,6 +68,7 @@ final class NodeView implements KeyService.Node {
                 .setWaitsFor(log.waitsFor())
                 .setRole(leader.getHere() ? "leader" : leader.getEndpoint().isEmpty() ? "no leader known" : "follower")
                 .setTerm(leadership.term())
+                .setTime(timeMillis())
                 .setAppliedIndex(applier.appliedIndex())
                 .setRecoveryLeftMillis(RecoveryProgress.leftMillis(state, timeMillis()))
                 .setRecoveryBoundMillis(storedTtl.recoveryBoundMillis())

@@ -17,7 +17,6 @@ final class StatusFigures {
         }
         V1.StatusReply.Builder status = V1.StatusReply.newBuilder()
                 .setRevision(state.revision())
-                .setTime(state.timeMillis())
                 .setEpoch(state.epoch())
                 .setSessions(state.sessions().count())
                 .setLeases(state.locks().leaseCount())

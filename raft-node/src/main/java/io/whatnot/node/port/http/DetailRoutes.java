@@ -48,7 +48,7 @@ final class DetailRoutes {
                 }));
     }
 
-    /** Adds the cluster's time, and that at which the element expires. */
+    /** Adds the cluster time of the last entry, and the cluster time at which the element expires. */
     private void element(Exchange exchange, Peer peer) {
         V1.Get.Builder get = V1.Get.newBuilder();
         Json.set(get, exchange.parameters());

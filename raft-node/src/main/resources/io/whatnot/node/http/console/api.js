@@ -111,12 +111,14 @@ export const watch = (fields, tell, ended) => {
   return () => stop.abort();
 };
 
-let lastTime = { time: 0, seen: 0 };
+let clock = { time: 0, seen: 0, runs: false };
 
-/** The cluster's time moves only with its log. This goes on by the page's clock while an answer has the same time as the last. */
-export const runningTime = (time) => {
-  if (time !== lastTime.time) lastTime = { time, seen: performance.now() };
-  return time + performance.now() - lastTime.seen;
+/** The cluster time of now. An answer has only the `time` of the last entry of the log, which is old in a quiet cluster. */
+export const runningTime = (time) => Math.max(time, clock.time + (clock.runs ? performance.now() - clock.seen : 0));
+
+/** Sets the page's cluster clock by the leader's status. Without one it stops, as the cluster's own clock may. */
+export const followClock = (leader) => {
+  clock = { time: leader ? Number(leader.time ?? 0) : runningTime(0), seen: performance.now(), runs: !!leader };
 };
 
 /** Finds a text in another, whatever their case. */

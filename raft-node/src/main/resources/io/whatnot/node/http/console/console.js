@@ -1,5 +1,5 @@
 import { html, render, useEffect, useRef, useState } from './ui.js';
-import { Refused, link, login, logout, read } from './api.js';
+import { Refused, followClock, link, login, logout, read } from './api.js';
 import { Cluster } from './cluster.js';
 import { Tree } from './tree.js';
 import { Locks } from './locks.js';
@@ -47,8 +47,10 @@ const useCluster = () => {
       if (!document.hidden) {
         try {
           const nodes = (await read('nodes')).nodes.sort((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));
+          followClock(nodes.find(({ leader }) => leader?.here));
           if (!stopped) set((last) => next(last, nodes));
         } catch (problem) {
+          followClock(null);
           if (!stopped) set((last) => ({ ...last, problem }));
           if (problem.code === 'UNAUTHENTICATED') pause *= 10; // each refusal goes to the audit log
         }
