@@ -92,7 +92,7 @@ final class Api {
         });
     }
 
-    /** Responds with each member's status, or with the reason why it is unavailable. */
+    /** Responds with this node's name, and with each member's status or the reason why it is unavailable. */
     private void nodes(Exchange exchange) {
         V1.StatusReply own = status.get();
         List<CompletableFuture<String>> all = new ArrayList<>();
@@ -107,14 +107,12 @@ final class Api {
             }
         }
         exchange.answeredBy(CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
-                .thenRun(() -> exchange.json(
-                        HttpResponseStatus.OK,
-                        "{\"nodes\":["
-                                + String.join(
-                                        ",",
-                                        all.stream()
-                                                .map(CompletableFuture::join)
-                                                .toList()) + "]}")));
+                .thenRun(() -> exchange.json(HttpResponseStatus.OK, Json.object(json -> {
+                    json.writeStringProperty("answeredBy", own.getNode());
+                    json.writeArrayPropertyStart("nodes");
+                    all.forEach(each -> json.writeRawValue(each.join()));
+                    json.writeEndArray();
+                }))));
     }
 
     private static String silent(V1.Member member, Throwable why) {

@@ -7,7 +7,7 @@ import { Sessions } from './sessions.js';
 import { Events } from './events.js';
 import { Timeline } from './timeline.js';
 import { sampled } from './chart.js';
-import { Health, Recovery, recoveryLeft, timeLeft } from './health.js';
+import { Health, Outdated, Recovery, recoveryLeft, timeLeft, withoutLeader } from './health.js';
 import { Problem, usePoll } from './poll.js';
 
 const POLL_MILLIS = 1000;
@@ -46,9 +46,10 @@ const useCluster = () => {
       let pause = POLL_MILLIS;
       if (!document.hidden) {
         try {
-          const nodes = (await read('nodes')).nodes.sort((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));
+          const { nodes, answeredBy } = await read('nodes');
+          nodes.sort((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));
           followClock(nodes.find(({ leader }) => leader?.here));
-          if (!stopped) set((last) => next(last, nodes));
+          if (!stopped) set((last) => next(last, nodes, nodes.find(({ node }) => node === answeredBy)));
         } catch (problem) {
           followClock(null);
           if (!stopped) set((last) => ({ ...last, problem }));
@@ -63,13 +64,15 @@ const useCluster = () => {
   return state;
 };
 
-const next = (last, nodes) => {
+/** `own` is the status of the node that serves the page. */
+const next = (last, nodes, own) => {
   const leader = nodes.find(({ leader }) => leader?.here);
   const known = last.changes[0];
-  const now = leader ? `${leader.node} leads, elected in term ${leader.term}` : 'No node leads';
+  const now = leader ? `${leader.node} leads, elected in term ${leader.term}` : withoutLeader(nodes, own);
   const elected = Number(leader?.leaderSinceMillis ?? 0);
   return {
     nodes,
+    own,
     problem: null,
     history: sampled(last.history, nodes),
     changes: known?.text === now ? last.changes : [{ at: elected || Date.now(), isExact: elected > 0, text: now, leads: !!leader }, ...last.changes].slice(0, 50),
@@ -169,12 +172,13 @@ const Console = ({ changeUser }) => {
         <select aria-label="Namespace" value=${namespace} onChange=${choose}>
           ${[...new Set([...namespaces ?? [], namespace])].sort().map((name) => html`<option key=${name} value=${name} selected=${name === namespace}>${name}</option>`)}
         </select></label>`}
-      <${Health} nodes=${cluster.nodes} problem=${cluster.problem} />
+      <${Health} nodes=${cluster.nodes} own=${cluster.own} problem=${cluster.problem} />
       ${identity && html`<${User} identity=${identity} />`}
       ${sessionStorage.getItem('token') && html`<button class="quiet" onClick=${() => { logout(); changeUser(); }}>Sign out</button>`}
     </header><${Recovery} nodes=${cluster.nodes} /></div>
     <main>
       <${Problem} what="The cluster's status can't be read" problem=${cluster.problem} />
+      ${!cluster.problem && html`<${Outdated} own=${cluster.own} />`}
       <${Problem} what="Your rights and namespaces can't be read" problem=${cluster.problem ? null : account.problem} retry=${account.retry} />
       ${isOfCluster || (identity && namespace)
         ? html`<${View} key=${isOfCluster ? now.view : `${now.view} ${namespace} ${isLimited ? rights : ''}`} ...${cluster} namespace=${namespace} holdsKeys=${keyNamespaces?.includes(namespace)} path=${now.path} identity=${identity} isLimited=${isLimited} confirm=${setAsk} />`
