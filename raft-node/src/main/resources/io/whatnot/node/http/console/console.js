@@ -124,13 +124,11 @@ const NoNamespace = ({ isLimited }) => (isLimited
   ? html`<div class="empty"><h2>There is no namespace that you may read</h2><p>An administrator can give you a role.</p></div>`
   : html`<div class="empty"><h2>There is no data yet</h2><p>The first write creates a namespace:</p><code>whatnot put /greeting hello</code></div>`);
 
-/** Asks before something is done to others. */
-const Confirm = ({ ask, close }) => {
+/** Asks before something is done to others. Each question has its own dialog, so that a late answer can't reach the next one. */
+const Confirm = ({ ask, closed }) => {
   const dialog = useRef(null), isSending = useRef(false), [problem, setProblem] = useState(''), [busy, setBusy] = useState(false);
-  useEffect(() => {
-    setProblem('');
-    if (ask) dialog.current.showModal(); else dialog.current.close();
-  }, [ask]);
+  useEffect(() => { dialog.current.showModal(); }, []);
+  const close = () => dialog.current?.close();
   const go = async () => {
     if (isSending.current) return;
     isSending.current = true;
@@ -145,11 +143,11 @@ const Confirm = ({ ask, close }) => {
     isSending.current = false;
     setBusy(false);
   };
-  return html`<dialog ref=${dialog} onClose=${close}>${ask && html`
+  return html`<dialog ref=${dialog} onClose=${closed}>
     <h2>${ask.title}</h2><p>${ask.text}</p>
     ${problem && html`<p class="problem" role="alert">${problem}</p>`}
     <div class="buttons"><button onClick=${close}>Close</button>
-      <button class="danger" disabled=${busy} onClick=${go}>${busy ? 'Waiting for the node …' : ask.button}</button></div>`}</dialog>`;
+      <button class="danger" disabled=${busy} onClick=${go}>${busy ? 'Waiting for the node …' : ask.button}</button></div></dialog>`;
 };
 
 /** The pages of one user. */
@@ -183,7 +181,7 @@ const Console = ({ changeUser }) => {
       ${isOfCluster || (identity && namespace)
         ? html`<${View} key=${isOfCluster ? now.view : `${now.view} ${namespace} ${isLimited ? rights : ''}`} ...${cluster} namespace=${namespace} holdsKeys=${keyNamespaces?.includes(namespace)} path=${now.path} identity=${identity} isLimited=${isLimited} confirm=${setAsk} />`
         : identity && html`<${NoNamespace} isLimited=${isLimited} />`}</main>
-    <${Confirm} ask=${ask} close=${() => setAsk(null)} />`;
+    ${ask && html`<${Confirm} key=${ask} ask=${ask} closed=${() => setAsk(null)} />`}`;
 };
 
 /** Starts anew for each user, so that nothing of the last one stays on the page. */
