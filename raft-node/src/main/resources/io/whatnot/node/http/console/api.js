@@ -90,11 +90,12 @@ export async function* frames(fields, signal) {
 /**
  * Calls `tell` with each frame of a watch, until the function that this returns is called. When the watch ends, it calls `ended` with the reason,
  * and begins a new watch unless the reason is final. A hidden page has no watch, because all tabs share six connections to a node.
+ * That pause is no failure, so it does not call `ended`.
  */
 export const watch = (fields, tell, ended) => {
   const stop = new AbortController();
   let attempt = new AbortController();
-  document.addEventListener('visibilitychange', () => { if (document.hidden) attempt.abort(new Error('the page was hidden')); }, { signal: stop.signal });
+  document.addEventListener('visibilitychange', () => { if (document.hidden) attempt.abort(); }, { signal: stop.signal });
   (async () => {
     while (!stop.signal.aborted) {
       attempt = new AbortController();
@@ -102,7 +103,7 @@ export const watch = (fields, tell, ended) => {
         if (!document.hidden) for await (const frame of frames(fields, AbortSignal.any([stop.signal, attempt.signal]))) tell(frame);
       } catch (problem) {
         if (stop.signal.aborted) return;
-        ended(attempt.signal.reason ?? problem);
+        if (!attempt.signal.aborted) ended(problem);
         if (isFinal(problem)) return;
       }
       await new Promise((resolve) => { setTimeout(resolve, document.hidden ? 200 : 1000); });

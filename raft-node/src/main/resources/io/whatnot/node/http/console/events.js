@@ -19,20 +19,37 @@ const useEvents = (namespace, paused) => {
   useEffect(() => {
     const waiting = [], reading = new AbortController();
     let hasStarted = false, lastEnd = null;
+    let known = null; // the page has all events up to this revision; null within a revision
     const older = (found) => setEvents((last) => [...last, ...found].slice(0, KEPT));
+    const missing = (why) => setGap(`Events before ${timeOfDay(Date.now())} may be missing, because the watch had to start again: ${why}.`);
+    /** Reads the events of the time in which the page was hidden. Newer events wait behind a placeholder. */
+    const catchUp = async (until) => {
+      const placeholder = { isPlaceholder: true }, found = [];
+      waiting.push(placeholder);
+      const isWhole = known !== null && known <= BigInt(until)
+        && await readHistory(namespace, until, KEPT, (some) => found.push(...some), reading.signal, known).catch(() => false);
+      if (!isWhole) missing('the page was hidden');
+      if (waiting.includes(placeholder)) waiting.splice(waiting.indexOf(placeholder), 1, ...found.reverse());
+    };
     setEvents([]);
-    const stop = watch({ namespace, recursive: true }, ({ started, events: frame }) => {
+    const stop = watch({ namespace, recursive: true }, ({ started, progress, events: frame }) => {
       if (started) {
+        const after = started.after ?? '0';
         setProblem(null);
-        if (hasStarted) setGap(`Events before ${timeOfDay(Date.now())} may be missing, because the watch had to start again: ${lastEnd.message}.`);
-        else readHistory(namespace, started.after ?? '0', SHOWN, older, reading.signal).then(() => setPast({}), (failure) => setPast({ problem: failure }));
+        if (!hasStarted) readHistory(namespace, after, SHOWN, older, reading.signal).then(() => setPast({}), (failure) => setPast({ problem: failure }));
+        else if (lastEnd) missing(lastEnd.message);
+        else catchUp(after);
         hasStarted = true;
+        lastEnd = null;
+        known = BigInt(after);
       }
+      if (frame) known = frame.last ? BigInt(frame.revision) : null;
+      if (progress && !progress.behind && known !== null && BigInt(progress.revision ?? 0) > known) known = BigInt(progress.revision);
       for (const event of frame?.events ?? []) waiting.push({ ...event, revision: frame.revision, at: Date.now() });
       waiting.splice(0, waiting.length - KEPT);
     }, (why) => { lastEnd = why; setProblem(why); });
     const timer = setInterval(() => {
-      if (!isPaused.current && waiting.length > 0) {
+      if (!isPaused.current && waiting.length > 0 && !waiting.some((each) => each.isPlaceholder)) {
         const news = waiting.splice(0).reverse();
         setEvents((last) => [...news, ...last].slice(0, KEPT));
       }

@@ -56,10 +56,12 @@ const clockOf = async (namespace) => {
  * @param {number} most
  * @param {(events: Event[]) => void} tell
  * @param {AbortSignal} signal
+ * @param {bigint} [known] the caller has the events up to this revision
+ * @returns {Promise<boolean>} false if the node has dropped events that were asked for
  */
-export const readHistory = async (namespace, revision, most, tell, signal) => {
+export const readHistory = async (namespace, revision, most, tell, signal, known = 0n) => {
   const timeOf = await clockOf(namespace);
-  let until = BigInt(revision), oldest = 0n, left = most;
+  let until = BigInt(revision), oldest = known, left = most;
   for (let width = FIRST_WINDOW; until > oldest && left > 0;) {
     const after = until - width > oldest ? until - width : oldest;
     try {
@@ -71,7 +73,8 @@ export const readHistory = async (namespace, revision, most, tell, signal) => {
     } catch (problem) {
       if (!(problem instanceof Refused) || problem.code !== 'COMPACTED') throw problem;
       oldest = BigInt(problem.oldestRevision);
-      if (oldest <= after) return;
+      if (oldest <= after) return false;
     }
   }
+  return oldest === known || left <= 0;
 };
