@@ -154,7 +154,7 @@ const LocksAt = ({ namespace, path, confirm, isLimited }) => {
   const { value: all, problem, retry } = useLocks(namespace, path, 'scope_prefix', paused), locks = all && filtered(all, text);
   const part = (kind) => `${text.trim() ? `${count(locks[kind].length)} of ` : ''}${count(all[kind].length)} ${kind}`;
   const nothing = () => (all.held.length + all.waiting.length > 0
-    ? html`<p class="empty">No lock or request matches the filter.</p>`
+    ? html`<p class="empty">No lock or request ${all.more ? 'of this incomplete list ' : ''}matches the filter.</p>`
     : html`<div class="empty"><h2>Nothing ${isLimited ? 'that you may read ' : ''}is locked in ${namespace}${path === '/' ? '' : ` at ${path}`}</h2>
       <p>Earlier waits are in the <a href=${link('timeline', namespace, path)}>timeline</a>.</p></div>`);
   return html`<header class="filters toolbar">

@@ -91,8 +91,8 @@ export const queuesOf = (waiting) => [...groupBy(waiting, ({ request }) => lineO
   .sort((a, b) => b.waiting.length - a.waiting.length || (a.path < b.path ? -1 : 1));
 
 /**
- * Keeps the requests that contain a text or wait for a lock that does, and the locks that contain it. It also keeps all that blocks those
- * requests, directly or through other requests.
+ * Keeps the requests that contain a text or wait for a lock that does, and the locks that contain it. It also keeps the holders that block
+ * those requests. If no holder blocks a request, it follows the first request ahead of it.
  *
  * @param {Locks} locks
  * @param {string} text

@@ -154,7 +154,7 @@ const byTarget = (locks) => locks.flatMap((lock) => targetsOf(lock).map((target)
 const marksOf = (locks) => {
   const held = byTarget(locks.held), waiting = byTarget(locks.waiting.map(({ request }) => request)), below = new Map(), ways = new Map();
   const add = ({ target: { path } }, kind) => ancestorsOf(path).forEach((above, depth, all) => {
-    if (!below.has(above)) below.set(above, { held: 0, waiting: 0 });
+    if (!below.has(above)) below.set(above, { held: 0, waiting: 0, isPartial: locks.more });
     below.get(above)[kind]++;
     ways.set(above, (ways.get(above) ?? new Set()).add(all[depth + 1] ?? path));
   });
@@ -169,8 +169,8 @@ const NAMES_SHOWN = 3;
 const Holders = ({ locks }) => html`<span class=${`lock ${lockKind(locks[0]).className}`} title=${`${lockKind(locks[0]).title}: ${locks.map(clientName).join(', ')}`}>
   ${lockKind(locks[0]).sign} ${locks.slice(0, NAMES_SHOWN).map(clientName).join(', ')}${locks.length > NAMES_SHOWN ? ` and ${count(locks.length - NAMES_SHOWN)} more` : ''}</span>`;
 
-const Below = ({ held, waiting }) => html`<span class="lock below" title="Locks and waiting requests below this element">
-  ○ ${[held && `${count(held)} held`, waiting && `${count(waiting)} waiting`].filter(Boolean).join(', ')} below</span>`;
+const Below = ({ held, waiting, isPartial }) => html`<span class="lock below" title="Locks and waiting requests below this element">
+  ○ ${isPartial ? 'at least ' : ''}${[held && `${count(held)} held`, waiting && `${count(waiting)} waiting`].filter(Boolean).join(', ')} below</span>`;
 
 /** The value in a line. */
 const preview = (value) => {
