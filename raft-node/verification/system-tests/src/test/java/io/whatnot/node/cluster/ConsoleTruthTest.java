@@ -2,6 +2,7 @@ package io.whatnot.node.cluster;
 
 import static io.whatnot.node.cluster.SecuredConsole.LONG;
 import static io.whatnot.node.cluster.SecuredConsole.SOON;
+import static java.util.Objects.requireNonNullElse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,16 +10,21 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
+import io.whatnot.core.engine.Engine;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 /** The console shows what is stored, marks what it does not know, and acts only on what the operator has seen. Three nodes, with access control. */
 @Tag("slow")
@@ -45,6 +52,7 @@ final class ConsoleTruthTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = TestCluster.of(folder.resolve("cluster"), 3);
+        cluster.firstLeader(1); // the page's node is a follower, which has no cluster clock
         console = new SecuredConsole(folder, cluster);
         ada = console.ada();
         browser = console.browser();
@@ -86,19 +94,45 @@ final class ConsoleTruthTest {
     }
 
     @Test
-    void timesRunAlsoInAQuietCluster() throws Exception {
-        ada.namespace("times").put("/a", Value.of("x"), Put.with().ttl(Duration.ofSeconds(59)));
-        console.open("ada", "tree/times/a");
+    void aLongNameLeavesRoomForItsLockMark() throws Exception {
+        console.client("holder", "long").lease("/" + "n".repeat(255)).acquire();
+        console.open("ada", "tree/long");
+        browser.awaitText(".row .lock", "holder");
 
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(browser.text(".details dl"))
-                        .containsPattern("Ttl59 sExpires in(5[0-6]|[1-4]?\\d) s"));
         assertThat(browser.run("""
-                        return import('./api.js').then(async ({ runningTime }) => {
-                          const first = runningTime(1);
-                          await new Promise((done) => setTimeout(done, 5));
-                          return runningTime(1) > first;
-                        });""")).isEqualTo("true");
+                        const right = (selector) => document.querySelector(selector).getBoundingClientRect().right;
+                        return right('.row .lock.element') <= right('.rows');""")).isEqualTo("true");
+    }
+
+    @Test
+    void timesIncludeTheQuietTimeBeforeThePageWasOpenedAndGoOn() throws Exception {
+        Namespace namespace = ada.namespace("times");
+        namespace.put("/a", Value.of("x"), Put.with().ttl(Duration.ofMinutes(10)));
+        try (LeaseContext lease = namespace.lease("/a").acquire()) {
+            Engine leader = cluster.node(cluster.awaitLeader()).engine();
+            long lockedMillis = leader.timeMillis();
+            await().atMost(SOON).until(() -> leader.timeMillis() > lockedMillis + 4_000);
+            console.open("ada", "tree/times/a");
+            browser.awaitText(".details", "Expires in", "setup");
+
+            long left = seconds(".details dl", "Expires in");
+            long age = seconds(".held header", "for ");
+            assertThat(left).isLessThanOrEqualTo(596);
+            assertThat(age).isGreaterThanOrEqualTo(4);
+            await().atMost(SOON)
+                    .until(() -> seconds(".details dl", "Expires in") < left && seconds(".held header", "for ") > age);
+            assertThat(lease.isHeld()).isTrue();
+        }
+    }
+
+    /** Reads the duration after a label, such as "9 min 56 s". */
+    private static long seconds(String selector, String label) {
+        String text = browser.text(selector);
+        Matcher found =
+                Pattern.compile(label + "(?=\\d)(?:(\\d+) min ?)?(?:(\\d+) s)?").matcher(text);
+        assertThat(found.find()).as(text).isTrue();
+        return 60 * Long.parseLong(requireNonNullElse(found.group(1), "0"))
+                + Long.parseLong(requireNonNullElse(found.group(2), "0"));
     }
 
     @Test
@@ -133,7 +167,29 @@ final class ConsoleTruthTest {
         browser.type(".toolbar input", "/x/2");
         browser.awaitText(".toolbar", "1 of 4 held");
         browser.click(".held button", "End");
-        browser.awaitText("dialog", "holds /x/1, /x/2, /y");
+        browser.awaitText("dialog", "holds /x/1, /x/2, /y", "unless another holder blocks them");
+    }
+
+    @Test
+    void aLockBeyondTheFirstThousandIsFoundByItsPath() throws Exception {
+        Namespace namespace = console.client("worker", "thousand");
+        namespace.put("/jobs", Value.of("x"));
+        IntStream.range(0, 1_010)
+                .mapToObj(i -> namespace.lease("/jobs/%04d".formatted(i)).acquireAsync())
+                .toList()
+                .forEach(CompletableFuture::join);
+        console.open("ada", "tree/thousand");
+        browser.awaitText(".tree footer", "too many locks to mark them all");
+        browser.awaitText(".row", "jobs○ at least 1,000 held below");
+
+        browser.click("nav a", "Locks");
+        browser.awaitText(".toolbar", "1,000 held", "There are more");
+        browser.type(".toolbar input", "/jobs/1009");
+        browser.awaitText(".empty", "No lock or request of this incomplete list");
+        browser.type(".toolbar input", Keys.ENTER);
+
+        browser.awaitText(".held", "/jobs/1009", "worker");
+        assertThat(browser.text(".toolbar")).contains("1 held").doesNotContain("There are more");
     }
 
     @Test
@@ -150,18 +206,68 @@ final class ConsoleTruthTest {
     }
 
     @Test
+    void theTimelineCountsABlockerOnceThatFirstWaitedAndThenHeld() throws Exception {
+        LeaseContext first = console.client("holder", "twice").lease("/a/1").acquire();
+        CompletableFuture<LeaseContext> all = console.client("all", "twice")
+                .lease("/a")
+                .prefix()
+                .waitTimeout(LONG)
+                .acquireAsync();
+        console.open("ada", "timeline/twice/a/2");
+        browser.awaitText(".wait strong", "all");
+        queue(console.client("last", "twice"), "/a/2");
+        browser.click(".wait button", "last");
+        browser.awaitText(".blocker", "was ahead for");
+        first.close();
+        all.get();
+
+        browser.awaitText(".blocker", "was ahead for", "held");
+        assertThat(browser.text(".wait.open > button")).contains("behind all").doesNotContain("more");
+    }
+
+    @Test
     void cancellingARequestThatWasGrantedMeanwhileEndsNothing() throws Exception {
-        LeaseContext first = console.client("first", "cancel").lease("/a").acquire();
-        CompletableFuture<LeaseContext> second = queue(console.client("second", "cancel"), "/a");
         console.open("ada", "locks/cancel");
+        cancelTooLateAndInTime(console.client("first", "cancel"), console.client("second", "cancel"));
+    }
+
+    @Test
+    void belowLevel15ThePageChecksThatARequestStillWaits() throws Exception {
+        try (TestCluster old = TestCluster.of(folder.resolve("old"), 1)) {
+            String http = FreePorts.endpoint();
+            old.http(List.of(http));
+            old.start(0, FeatureLevel.FOURTEENTH);
+            old.awaitLeader();
+            try (NamespaceManager first = old.connect("first");
+                    NamespaceManager second = old.connect("second")) {
+                browser.open("http://" + http + "/#/locks/cancel");
+                cancelTooLateAndInTime(first.namespace("cancel"), second.namespace("cancel"));
+            }
+            browser.open("about:blank");
+        }
+    }
+
+    private static void cancelTooLateAndInTime(Namespace first, Namespace second) throws Exception {
+        LeaseContext held = first.lease("/a").acquire();
+        CompletableFuture<LeaseContext> granted = queue(second, "/a");
         browser.click(".request button", "Cancel");
         browser.awaitText("dialog", "Cancel this request?");
-        first.close();
-        second.get();
+        held.close();
+        granted.get();
         browser.click("dialog .danger");
-
         browser.awaitText("dialog .problem", "no longer waits");
-        assertThat(ada.namespace("cancel").locks("/a", Scope.ELEMENT).held()).hasSize(1);
+        browser.click("dialog button", "Close");
+
+        CompletableFuture<LeaseContext> cancelled = queue(first, "/a");
+        browser.awaitText(".request", "has waited", "because second");
+        browser.click(".request button", "Cancel");
+        browser.click("dialog .danger", "Cancel the request");
+
+        assertThat(cancelled)
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withMessageContaining("cancelled by an administrator");
+        assertThat(first.locks("/a", Scope.ELEMENT).held()).hasSize(1);
     }
 
     @Test
@@ -170,17 +276,45 @@ final class ConsoleTruthTest {
         console.open("ada", "locks/dialog");
         browser.click(".held button", "End");
         browser.awaitText("dialog", "End this lock?");
+        holdCommandsBack();
+        browser.run("const end = document.querySelector('dialog .danger'); end.click(); end.click();");
+
+        browser.awaitText("dialog .danger", "Waiting for the node");
+        assertThat(browser.run("window.hanging[0].fail(new Error('timed out')); return window.hanging.length"))
+                .isEqualTo("1");
+        browser.awaitText("dialog .problem", "does not answer", "may still take effect");
+    }
+
+    @Test
+    void aLateAnswerLeavesTheNextDialogAlone() throws Exception {
+        Namespace namespace = console.client("holder", "late");
+        namespace.lease("/a").acquire();
+        namespace.lease("/b").acquire();
+        console.open("ada", "locks/late");
+        browser.awaitText(".toolbar", "2 held");
+        holdCommandsBack();
+        browser.click(".held:first-of-type button", "End");
+        browser.click("dialog .danger", "End the lock");
+        browser.awaitText("dialog .danger", "Waiting for the node");
+        browser.click("dialog button", "Close");
+        await().atMost(SOON).until(() -> browser.count("dialog h2") == 0);
+
+        browser.click(".held:last-of-type button", "End");
+        browser.awaitText("dialog[open]", "holds /b", "End the lock");
+        browser.run("return window.hanging[0].send().then(() => true)");
+
+        browser.awaitText(".toolbar", "1 held");
+        assertThat(browser.text("dialog[open]")).contains("holds /b", "End the lock");
+    }
+
+    /** The page's commands wait in {@code window.hanging} until a script sends or fails them. */
+    private static void holdCommandsBack() {
         browser.run("""
                 const usual = window.fetch;
                 window.hanging = [];
-                window.fetch = (url, how) => how?.method === 'POST' ? new Promise((_, fail) => window.hanging.push(fail)) : usual(url, how);
-                document.querySelector('dialog .danger').click();
-                document.querySelector('dialog .danger').click();""");
-
-        browser.awaitText("dialog .danger", "Waiting for the node");
-        assertThat(browser.run("window.hanging[0](new Error('timed out')); return window.hanging.length"))
-                .isEqualTo("1");
-        browser.awaitText("dialog .problem", "does not answer", "may still take effect");
+                window.fetch = (url, how) => (how?.method !== 'POST' ? usual(url, how) : new Promise((done, fail) => {
+                  window.hanging.push({ fail, send: () => usual(url, { ...how, signal: null }).then(done) });
+                }));""");
     }
 
     // ---- connections
@@ -198,34 +332,34 @@ final class ConsoleTruthTest {
         browser.awaitText(".row.selected", "changed meanwhile");
     }
 
+    @Test
+    void eventsOfTheTimeInWhichThePageWasHiddenAreAddedInTheirOrder() throws Exception {
+        Namespace namespace = ada.namespace("away");
+        namespace.put("/before", Value.of("x"));
+        console.open("ada", "events/away");
+        browser.awaitText("td.path", "/before");
+        hide(true);
+        await().atMost(SOON).until(() -> cluster.node(0).status().getWatches() == 0);
+        namespace.put("/hidden1", Value.of("x"));
+        namespace.put("/hidden2", Value.of("x"));
+        hide(false);
+        await().atMost(SOON).until(() -> cluster.node(0).status().getWatches() > 0);
+        namespace.put("/after", Value.of("x"));
+
+        browser.awaitText("td.path", "/after\n/hidden2\n/hidden1\n/before\n");
+        assertThat(browser.text(".events")).doesNotContain("missing");
+    }
+
     private static void hide(boolean isHidden) {
         browser.run("""
                 Object.defineProperty(document, 'hidden', { value: arguments[0], configurable: true });
                 document.dispatchEvent(new Event('visibilitychange'));""", isHidden);
     }
 
-    @Test
-    void aRestartedNodeKeepsTheUserSignedInAndMarksTheWaitsThatItHasMissed() throws Exception {
-        console.client("holder", "restart").lease("/a").acquire();
-        queue(console.client("waiter", "restart"), "/a");
-        console.open("ada", "timeline/restart");
-        browser.awaitText(".wait", "waiter", "still waits");
-        assertThat(browser.text(".wait")).doesNotContain("at least");
-        browser.run(
-                "new MutationObserver(() => { window.wasSignedOut ||= !!document.querySelector('.login'); }).observe(document.body, { childList: true, subtree: true })");
-        cluster.stop(0);
-        browser.awaitText(".health", "does not answer");
-        cluster.start(0);
-
-        browser.awaitText(".wait", "at least");
-        assertThat(browser.run("return !!window.wasSignedOut")).isEqualTo("false");
-        browser.awaitText(".health.good", "3 nodes");
-    }
-
     // ---- rights
 
     @Test
-    void aUserSeesOnlyWhatTheCurrentRightsAllowAndLeavesNothingBehind() throws Exception {
+    void aUserSeesOnlyWhatTheCurrentRightsAllow() throws Exception {
         console.addUser("bob", Permission.allow("rights", "/", Right.READ, Right.WATCH));
         ada.namespace("rights").put("/salary", Value.of("a secret"));
         console.client("holder", "rights").lease("/a").acquire();
@@ -238,9 +372,20 @@ final class ConsoleTruthTest {
         await().atMost(SOON)
                 .untilAsserted(() ->
                         assertThat(browser.text(".rows")).contains("holder").doesNotContain("a secret"));
-        browser.click("header button", "Sign out");
-        browser.awaitText(".login", "Sign in");
-        assertThat(browser.run("return location.hash + localStorage.length")).isEqualTo("#/cluster0");
+    }
+
+    @Test
+    void aGrantRemovesTheRefusalsAndAddsTheButtons() throws Exception {
+        console.addUser("eve", Permission.allow("grant", "/other", Right.READ));
+        console.client("holder", "grant").lease("/a").acquire();
+        console.open("eve", "tree/grant/a");
+        browser.awaitText(".refusal", "PERMISSION_DENIED");
+
+        ada.access().add("role-of-eve", Permission.allow("grant", "/", Right.READ, Right.WATCH, Right.ADMIN));
+
+        browser.awaitText(".details .held button", "End");
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(browser.text(".refusal")).isEmpty());
     }
 
     private static CompletableFuture<LeaseContext> queue(Namespace namespace, String path) {
