@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import org.openqa.selenium.By;
@@ -35,16 +37,23 @@ final class Browser implements AutoCloseable {
     }
 
     static Browser start() {
+        return start(Map.of(), Map.of());
+    }
+
+    /** Starts Chromium with more environment variables, and with preferences for its profile. */
+    static Browser start(Map<String, String> environment, Map<String, Object> preferences) {
         LoggingPreferences logs = new LoggingPreferences();
         logs.enable(LogType.BROWSER, Level.ALL);
         ChromeOptions options = new ChromeOptions();
         options.setBinary(program("chromium").orElseThrow());
         options.addArguments("--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--window-size=1280,800");
         options.setAcceptInsecureCerts(true); // tests make their own authority
+        options.setExperimentalOption("prefs", preferences);
         options.setCapability("goog:loggingPrefs", logs);
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(program("chromedriver").orElseThrow())
                 .usingAnyFreePort()
+                .withEnvironment(environment)
                 .build();
         return new Browser(new ChromeDriver(service, options));
     }
@@ -113,6 +122,23 @@ final class Browser implements AutoCloseable {
     void type(String selector, CharSequence... keys) {
         await(selector).atMost(SOON).until(() -> count(selector) > 0);
         driver.findElement(By.cssSelector(selector)).sendKeys(keys);
+    }
+
+    /** A WebP picture of the page, 1280 by 800 pixels. The colour scheme is "light" or "dark". */
+    byte[] picture(String scheme) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", 1280, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+        driver.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of(
+                        "features",
+                        List.of(
+                                Map.of("name", "prefers-color-scheme", "value", scheme),
+                                Map.of("name", "prefers-reduced-motion", "value", "reduce"))));
+        Map<String, Object> shot =
+                driver.executeCdpCommand("Page.captureScreenshot", Map.of("format", "webp", "quality", 80));
+        return Base64.getDecoder().decode(String.valueOf(shot.get("data")));
     }
 
     /** The errors that the page has logged since the last call. Requests that failed are among them. */
