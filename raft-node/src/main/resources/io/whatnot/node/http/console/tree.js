@@ -14,6 +14,8 @@ class Elements {
   constructor() {
     this.children = new Map(); // By path: those right below, in order. Only of elements that were opened.
     this.elements = new Map();
+    // A page of children can be older than an event that came before it. So this keeps, by the folder that is being read, the last event of each child.
+    this.overtaking = new Map();
   }
 
   put(element) {
@@ -83,12 +85,14 @@ const useElements = (namespace, holdsKeys, path, starts) => {
   const open = async (at) => {
     const tree = elements.current, children = [], isWanted = () => tree === elements.current && tree.children.get(at) === children;
     if (isOpen(at)) return;
+    const events = new Map();
     tree.children.set(at, children);
+    tree.overtaking.set(at, events);
     starts.flatMap(ancestorsOf).filter((way) => way !== '/' && parentOf(way) === at).forEach((way) => tree.put({ path: way, isFolder: true }));
     setLoading(at);
     try {
       for await (const page of pages({ namespace, path: at, values: true }, isWanted)) {
-        if (isWanted()) page.forEach((element) => tree.put(element));
+        if (isWanted()) page.forEach((element) => { tree.put(element); events.get(element.path)?.(); });
         soon();
       }
       if (isWanted()) tree.mark(at, false); // its children say it from now on
@@ -97,6 +101,7 @@ const useElements = (namespace, holdsKeys, path, starts) => {
       if (isWanted()) close(at);
       setUnread({ path: at, problem });
     }
+    if (tree.overtaking.get(at) === events) tree.overtaking.delete(at);
     setLoading(null);
   };
   const close = (at) => {
@@ -125,11 +130,15 @@ const useElements = (namespace, holdsKeys, path, starts) => {
     return watch({ namespace, recursive: true, changes: 'CHANGE_ADDED,CHANGE_EDITED,CHANGE_DELETED,CHANGE_PRUNED' }, ({ started, events }) => {
       if (started) { setStale(null); begin(); }
       for (const { path: at, change, value, version: edition, actor } of events?.events ?? []) {
-        if (change === 'CHANGE_ADDED') parents?.added(at);
-        if (change === 'CHANGE_DELETED' && parents) parents.deleted(at);
-        else if (change === 'CHANGE_DELETED' || change === 'CHANGE_PRUNED') elements.current.remove(at);
-        else if (isOpen(parentOf(at)) || at === '/') elements.current.put({ path: at, value, version: edition, actor, modRevision: events.revision, at: Date.now() });
-        else elements.current.mark(parentOf(at), true);
+        const apply = () => {
+          if (change === 'CHANGE_ADDED') parents?.added(at);
+          if (change === 'CHANGE_DELETED' && parents) parents.deleted(at);
+          else if (change === 'CHANGE_DELETED' || change === 'CHANGE_PRUNED') elements.current.remove(at);
+          else if (isOpen(parentOf(at)) || at === '/') elements.current.put({ path: at, value, version: edition, actor, modRevision: events.revision, at: Date.now() });
+          else elements.current.mark(parentOf(at), true);
+        };
+        apply();
+        elements.current.overtaking.get(parentOf(at))?.set(at, apply);
       }
       if (events) soon();
     }, (problem) => { setStale(problem); if (!hasBegun) begin(); });

@@ -320,6 +320,31 @@ final class ConsoleTruthTest {
     // ---- connections
 
     @Test
+    void aLateListOfAFolderDoesNotUndoNewerChanges() throws Exception {
+        Namespace namespace = ada.namespace("overtaken");
+        for (String name : List.of("deleted", "edited", "same")) {
+            namespace.put("/folder/" + name, Value.of("old"));
+        }
+        cluster.awaitSameState();
+        console.open("ada", "tree/overtaken");
+        browser.awaitText(".row", "▸folder");
+        browser.run("""
+                const usual = window.fetch;
+                window.fetch = (url, how) => usual(url, how).then((answer) => (!url.includes('/browse') ? answer
+                  : new Promise((done) => { window.deliver = () => done(answer); })));""");
+        browser.click(".twist", "▸");
+        await().atMost(SOON).until(() -> Boolean.parseBoolean(browser.run("return !!window.deliver")));
+        namespace.delete("/folder/deleted");
+        namespace.put("/folder/edited", Value.of("new"));
+        browser.awaitText(".row", "editednew");
+
+        browser.run("window.deliver()");
+
+        browser.awaitText(".row", "sameold");
+        assertThat(browser.text(".row")).contains("editednew").doesNotContain("deleted");
+    }
+
+    @Test
     void aHiddenPageFreesItsConnectionAndKeepsItsPlace() throws Exception {
         putMany(ada.namespace("hidden"), 1_500);
         console.open("ada", "tree/hidden/many/1400");
