@@ -79,6 +79,11 @@ public record PathElement(Namespace namespace, AbsolutePath path) {
     }
 
     /** Writes the value. */
+    public Result.Written put(Value value) throws InterruptedException {
+        return namespace.put(path.toString(), value);
+    }
+
+    /** Writes the value. */
     public Result.Written put(Value value, Put how) throws InterruptedException {
         return namespace.put(path.toString(), value, how);
     }

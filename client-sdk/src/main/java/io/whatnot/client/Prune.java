@@ -2,6 +2,7 @@ package io.whatnot.client;
 
 import io.whatnot.core.model.LeaseId;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,9 @@ public record Prune(
      * to 366 days.
      */
     public static Prune idleAfter(Duration idleAfter) {
-        if (idleAfter.isZero()) {
+        if (Objects.requireNonNull(idleAfter, "idleAfter must not be null").isZero()) {
             throw new IllegalArgumentException(
-                    "the idle time must be more than 0; to prune nothing, use Prune.never()");
+                    "the idle time must be at least 1 s; to prune nothing, use Prune.never()");
         }
         return new Prune(idleAfter, false, null);
     }

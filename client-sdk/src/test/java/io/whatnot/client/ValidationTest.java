@@ -52,6 +52,8 @@ final class ValidationTest {
         assertThatThrownBy(() -> ns.put("/x", null)).hasMessageStartingWith("value must not be null");
         assertThatThrownBy(() -> Value.of(null)).hasMessage("text must not be null");
         assertThatThrownBy(() -> Value.of((byte[]) null, "")).hasMessage("bytes must not be null");
+        assertThatThrownBy(() -> ns.prunePolicy("/x", null)).hasMessage("policy must not be null");
+        assertThatThrownBy(() -> Prune.idleAfter(null)).hasMessage("idleAfter must not be null");
     }
 
     @Test

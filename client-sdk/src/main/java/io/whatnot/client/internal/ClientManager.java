@@ -164,7 +164,7 @@ public final class ClientManager implements NamespaceManager {
 
     @Override
     public Namespace namespace(String name, Accuracy accuracy) {
-        return switch (accuracy) {
+        return switch (Objects.requireNonNull(accuracy, "accuracy must not be null")) {
             case RAFT -> namespace(name);
             case LOCAL -> ownNamespaces.get().namespace(name);
         };

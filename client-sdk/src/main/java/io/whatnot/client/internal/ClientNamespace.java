@@ -435,6 +435,7 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
     }
 
     private CompletableFuture<Revision> sendPolicy(String owner, String path, Prune policy) {
+        Objects.requireNonNull(policy, "policy must not be null");
         return requests.commandUnder(
                         owner, named -> setting(name, path, policy, named.number(policy.leaseId())), Result.Done.class)
                 .thenApply(Result.Done::revision);

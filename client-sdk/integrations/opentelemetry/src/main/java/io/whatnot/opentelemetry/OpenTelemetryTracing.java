@@ -11,6 +11,7 @@ import io.opentelemetry.context.propagation.TextMapPropagator;
 import io.whatnot.core.model.Tracing;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +77,7 @@ public final class OpenTelemetryTracing implements Tracing {
 
     /** Uses that one, of Spring Boot for instance. */
     public static OpenTelemetryTracing of(OpenTelemetry telemetry) {
+        Objects.requireNonNull(telemetry, "telemetry must not be null");
         return new OpenTelemetryTracing(() -> telemetry);
     }
 

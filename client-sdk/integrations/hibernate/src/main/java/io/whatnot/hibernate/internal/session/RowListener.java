@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -72,9 +73,9 @@ public final class RowListener implements MutationExecutorService {
                 return Interception.proceed(executor, method, arguments);
             }
             note(context, statements, executor.getJdbcValueBindings(), (TableInclusionChecker) arguments[2]);
-            SessionContext.Sending<@Nullable Object, Throwable> sending =
-                    () -> Interception.proceed(executor, method, arguments);
-            Object result = context.withOwnStatements(sending);
+            Object result = context.withOwnStatements(
+                            () -> Optional.ofNullable(Interception.proceed(executor, method, arguments)))
+                    .orElse(null);
             if (result instanceof GeneratedValues generated
                     && statements.getMutationTarget() instanceof EntityPersister entity) {
                 Object id = generated.getGeneratedValue(entity.getIdentifierMapping());

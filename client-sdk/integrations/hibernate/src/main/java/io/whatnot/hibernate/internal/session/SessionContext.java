@@ -190,12 +190,12 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
     }
 
     /** Code of Hibernate that sends statements. */
-    interface Sending<T extends @Nullable Object, E extends Throwable> {
+    interface Sending<T, E extends Throwable> {
         T run() throws E;
     }
 
     /** Runs statements that were noted, so that a wrapped data source does not take them for plain ones. */
-    <T extends @Nullable Object, E extends Throwable> T withOwnStatements(Sending<T, E> sending) throws E {
+    <T, E extends Throwable> T withOwnStatements(Sending<T, E> sending) throws E {
         boolean former = services.plain().setOwn(true);
         try {
             return sending.run();
