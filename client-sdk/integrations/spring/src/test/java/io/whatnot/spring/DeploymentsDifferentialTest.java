@@ -51,6 +51,7 @@ final class DeploymentsDifferentialTest {
 
     private static final int STEPS = 1_500;
     private static final List<String> TENANTS = List.of("acme", "globex");
+    private static final Step PAUSE = new Step("wait for a minute", Side::pause);
 
     private record Step(String name, Function<Side, Object> action) {}
 
@@ -75,7 +76,11 @@ final class DeploymentsDifferentialTest {
             for (int i = 0; i < STEPS; i++) {
                 Store.TENANT.set(TENANTS.get(features.contains(Feature.TENANTS) ? random.nextInt(2) : 0));
                 cached.chosen = random.nextInt(2);
-                Step step = i % 300 == 299 ? deployment(i, features) : stepOf(random, i, features);
+                Step step = switch (i % 300) {
+                    case 99 -> PAUSE; // so the caches that a deployment has hidden have hits again
+                    case 299 -> deployment(i, features);
+                    default -> stepOf(random, i, features);
+                };
                 latest.add(Store.TENANT.get() + " in " + cached.chosen + ": " + step.name);
                 if (latest.size() > 30) {
                     latest.remove();
@@ -86,6 +91,7 @@ final class DeploymentsDifferentialTest {
             assertThat(cached.rows()).isEqualTo(plain.rows());
             assertThat(cached.loads).as("the loads of Spring's caches").isLessThan(plain.loads);
             assertThat(cached.store().statistics().getSecondLevelCacheHitCount())
+                    .as("the hits with -Dseed=%d", seed)
                     .isPositive();
         } finally {
             Store.TENANT.remove();
@@ -115,7 +121,7 @@ final class DeploymentsDifferentialTest {
         if (kind < 80) {
             return pick(reads, random);
         } else if (kind < 82) {
-            return new Step("wait for a minute", Side::pause);
+            return PAUSE;
         } else if (kind < 83 && features.contains(Feature.TIME_OUTS)) {
             return new Step("a write of " + id + " times out", side -> side.timeOut(id, value));
         }

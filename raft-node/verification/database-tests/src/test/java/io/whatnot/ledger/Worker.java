@@ -42,6 +42,7 @@ final class Worker implements AutoCloseable {
                         "--spring.jpa.properties.hibernate.generate_statistics=true",
                         "--whatnot.endpoints=" + String.join(",", endpoints),
                         "--whatnot.namespace=" + namespace,
+                        "--whatnot.cache.trust-region-factory=" + !cache.equals("whatnot"),
                         "--whatnot.cache.enabled=true")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

@@ -52,7 +52,7 @@ final class Comparison implements AutoCloseable {
                     if (family.loadsNeighboursEarly() && without.get(line).endsWith("throws NullPointerException")) {
                         return Optional.empty();
                     }
-                    if (showsFormerInverse(program.get(i), without.get(line), with.get(line))) {
+                    if (showsFormerTarget(program.get(i), without.get(line), with.get(line))) {
                         return Optional.empty();
                     }
                     return Optional.of(new Difference(program.subList(0, i + 1), without.get(line), with.get(line)));
@@ -62,10 +62,14 @@ final class Comparison implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** After a load, Hibernate goes on showing the other side of a one-to-one that the session has changed. After a hit, it does not. */
-    private static boolean showsFormerInverse(Visit visit, String without, String with) {
-        return visit.toString().contains(".citizen = ")
-                && with.split("passport=null", -1).length > without.split("passport=null", -1).length;
+    /**
+     * Hibernate remembers the unique keys of the rows that it loads, and goes on resolving references by them after the session has changed
+     * them. After a hit it asks the database.
+     */
+    private static boolean showsFormerTarget(Visit visit, String without, String with) {
+        String absent = "(passport|supplier)=null";
+        return visit.toString().matches("(?s).*(\\.(citizen|code) = |(delete from|update) (Passport|Supplier)).*")
+                && with.split(absent, -1).length > without.split(absent, -1).length;
     }
 
     private static List<String> outcome(Side side, Family family, Visit visit, Set<String> tables) {
