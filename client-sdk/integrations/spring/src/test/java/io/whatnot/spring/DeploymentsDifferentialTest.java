@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.whatnot.testing.LocalCluster;
 import jakarta.persistence.EntityManager;
@@ -51,7 +52,6 @@ final class DeploymentsDifferentialTest {
 
     private static final int STEPS = 1_500;
     private static final List<String> TENANTS = List.of("acme", "globex");
-    private static final Step PAUSE = new Step("wait for a minute", Side::pause);
 
     private record Step(String name, Function<Side, Object> action) {}
 
@@ -76,11 +76,7 @@ final class DeploymentsDifferentialTest {
             for (int i = 0; i < STEPS; i++) {
                 Store.TENANT.set(TENANTS.get(features.contains(Feature.TENANTS) ? random.nextInt(2) : 0));
                 cached.chosen = random.nextInt(2);
-                Step step = switch (i % 300) {
-                    case 99 -> PAUSE; // so the caches that a deployment has hidden have hits again
-                    case 299 -> deployment(i, features);
-                    default -> stepOf(random, i, features);
-                };
+                Step step = i % 300 == 299 ? deployment(i, features) : stepOf(random, i, features);
                 latest.add(Store.TENANT.get() + " in " + cached.chosen + ": " + step.name);
                 if (latest.size() > 30) {
                     latest.remove();
@@ -90,9 +86,16 @@ final class DeploymentsDifferentialTest {
             }
             assertThat(cached.rows()).isEqualTo(plain.rows());
             assertThat(cached.loads).as("the loads of Spring's caches").isLessThan(plain.loads);
-            assertThat(cached.store().statistics().getSecondLevelCacheHitCount())
-                    .as("the hits with -Dseed=%d", seed)
-                    .isPositive();
+            // The last deployment hides caches for a minute from when the others notice it.
+            await("hits with -Dseed=" + seed)
+                    .pollInSameThread()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> {
+                        cached.pause();
+                        reads(1, features).forEach(read -> read.action.apply(cached));
+                        reads(2, features).forEach(read -> read.action.apply(cached));
+                        return cached.store().statistics().getSecondLevelCacheHitCount() > 0;
+                    });
         } finally {
             Store.TENANT.remove();
         }
@@ -121,7 +124,7 @@ final class DeploymentsDifferentialTest {
         if (kind < 80) {
             return pick(reads, random);
         } else if (kind < 82) {
-            return PAUSE;
+            return new Step("wait for a minute", Side::pause);
         } else if (kind < 83 && features.contains(Feature.TIME_OUTS)) {
             return new Step("a write of " + id + " times out", side -> side.timeOut(id, value));
         }
