@@ -16,8 +16,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -27,7 +31,9 @@ import tools.jackson.core.json.JsonFactory;
 final class Json {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().omittingInsignificantWhitespace();
 
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
 
     private Json() {}
 
@@ -56,14 +62,21 @@ final class Json {
      * @throws IllegalArgumentException if the body is not valid JSON for the message
      */
     static <B extends Message.Builder> B read(String json, B into) {
-        try {
+        String invalid =
+                "the body is not valid JSON for " + into.getDescriptorForType().getName() + ": ";
+        // Protobuf's parser would ignore a repeated field, and all text after the first object.
+        try (JsonParser strict = FACTORY.createParser(ObjectReadContext.empty(), json)) {
+            strict.nextToken();
+            strict.skipChildren();
+            if (strict.nextToken() != null) {
+                throw new IllegalArgumentException(invalid + "it has text after its end");
+            }
             JsonFormat.parser().merge(json, into);
             return into;
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(invalid + e.getOriginalMessage(), e);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException(
-                    "the body is not valid JSON for "
-                            + into.getDescriptorForType().getName() + ": " + e.getMessage(),
-                    e);
+            throw new IllegalArgumentException(invalid + e.getMessage(), e);
         }
     }
 

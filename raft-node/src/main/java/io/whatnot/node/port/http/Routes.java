@@ -142,6 +142,10 @@ final class Routes {
         }
         if (route.method.equals(HttpMethod.POST)) {
             requireJson(exchange);
+            if (!exchange.parameters().isEmpty()) {
+                throw new IllegalArgumentException(exchange.path() + " takes no parameters in its address; put "
+                        + String.join(", ", exchange.parameters().keySet()) + " into the body");
+            }
         }
         Peer peer = Peer.HERE;
         if (!route.isOpen) {

@@ -137,11 +137,15 @@ export const parentOf = (path) => path.slice(0, Math.max(1, path.lastIndexOf('/'
 /** The paths above a path, from the root down. */
 export const ancestorsOf = (path) => (path === '/' ? [] : [...ancestorsOf(parentOf(path)), parentOf(path)]);
 
+/** Names the characters that take no room, or that turn the text around. */
+export const visible = (text) =>
+  text.replace(/[\u200B\u202A-\u202E\u2066-\u2069\uFEFF]/g, (c) => `⟨U+${c.charCodeAt(0).toString(16).toUpperCase()}⟩`);
+
 /** The text of a value, or nothing if it is not text. */
 export const textOf = ({ bytes = '' } = {}) => {
   try {
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(Uint8Array.from(atob(bytes), (c) => c.charCodeAt(0)));
-    return text.includes('\0') ? null : text; // Kubernetes' protobuf is often valid UTF-8
+    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(Uint8Array.from(atob(bytes), (c) => c.charCodeAt(0)));
+    return text.includes('\0') ? null : visible(text); // Kubernetes' protobuf is often valid UTF-8
   } catch {
     return null;
   }
@@ -163,6 +167,15 @@ export const duration = (millis) => {
 export const size = (bytes) => {
   const unit = Math.min(4, Math.floor(Math.log10(Math.max(1, bytes)) / 3));
   return `${(bytes / 1000 ** unit).toFixed(unit && bytes / 1000 ** unit < 10 ? 1 : 0)} ${['B', 'kB', 'MB', 'GB', 'TB'][unit]}`;
+};
+
+const PREVIEW_MAX = 200;
+
+/** A value in one line. */
+export const preview = (value) => {
+  if (!value?.bytes) return '';
+  const text = textOf(value);
+  return text === null ? size(atob(value.bytes).length) : text.slice(0, PREVIEW_MAX).replace(/\s*[\r\n]\s*/g, ' ');
 };
 
 export const count = (number) => Number(number ?? 0).toLocaleString('en');

@@ -1,5 +1,5 @@
 import { html, useEffect, useRef, useState } from './ui.js';
-import { count, indexOfText, textOf, watch } from './api.js';
+import { count, indexOfText, preview, visible, watch } from './api.js';
 import { timeOfDay } from './axis.js';
 import { readHistory } from './history.js';
 import { Problem } from './poll.js';
@@ -85,9 +85,9 @@ export const Events = ({ namespace, isLimited }) => {
       <tbody>${shown.slice(0, SHOWN).map((event) => html`<tr key=${`${event.revision} ${event.index ?? 0}`}>
         <td><time title=${`revision ${event.revision}`}>${event.at ? timeOfDay(event.at) : `revision ${event.revision}`}</time></td>
         <td><span class=${`chip ${KINDS[event.change.slice(7)]}`}>${KINDS[event.change.slice(7)]}</span></td>
-        <td class="path">${event.path}</td>
+        <td class="path">${visible(event.path)}</td>
         <td>${event.actor?.name}${CAUSES[event.cause] ? html`<small>${CAUSES[event.cause]}</small>` : ''}</td>
-        <td class="value">${event.value ? textOf(event.value)?.slice(0, 200) : event.note}</td></tr>`)}</tbody></table></div>
+        <td class="value">${event.value ? preview(event.value) : event.note}</td></tr>`)}</tbody></table></div>
     ${shown.length > SHOWN && html`<p class="quiet">and ${count(shown.length - SHOWN)} older ones</p>`}`}
   </section>`;
 };

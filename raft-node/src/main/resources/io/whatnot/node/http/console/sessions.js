@@ -97,7 +97,7 @@ export const Sessions = ({ namespace, path, isLimited, confirm }) => {
     </div>
     <aside class="card details">${selected
       ? html`<h2>${chosen?.session.name || `session ${selected}`}</h2>
-        ${chosen || more ? html`<${Session} key=${selected} session=${selected} isLimited=${isLimited} confirm=${confirm} />` : html`<p class="quiet">${isLimited ? 'It has ended, or belongs to another user.' : 'It has ended.'}</p>`}`
+        ${chosen || more ? html`<${Session} key=${selected} session=${selected} isLimited=${isLimited} confirm=${confirm} />` : html`<p class="quiet">${isLimited ? 'Your user has no session with this id. It may have ended.' : 'No session has this id. It may have ended.'}</p>`}`
       : html`<p class="quiet">Choose a session to see what it holds and waits for.</p>`}</aside>
   </section>`;
 };

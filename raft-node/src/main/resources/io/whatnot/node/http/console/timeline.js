@@ -158,7 +158,7 @@ export const Timeline = ({ namespace, path }) => {
   /** @param {SubmitEvent} event */
   const filter = (event) => {
     event.preventDefault();
-    window.location.hash = link('timeline', namespace, `/${typed.trim().replace(/^\/+|\/+$/g, '')}`);
+    window.location.hash = link('timeline', namespace, `/${typed.replace(/^\/+|\/+$/g, '')}`);
   };
   /** @type {(use: (value: string) => void) => (event: Event) => void} */
   const withValue = (use) => (event) => use(/** @type {HTMLInputElement} */ (event.target).value);

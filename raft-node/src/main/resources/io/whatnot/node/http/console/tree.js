@@ -1,5 +1,5 @@
 import { html, useEffect, useMemo, useReducer, useRef, useState } from './ui.js';
-import { ancestorsOf, count, duration, isFinal, link, pages, parentOf, read, runningTime, size, textOf, watch } from './api.js';
+import { ancestorsOf, count, duration, isFinal, link, pages, parentOf, preview, read, runningTime, size, textOf, visible, watch } from './api.js';
 import { ImpliedParents } from './keys.js';
 import { LockList, lockKind, useLocks } from './locks.js';
 import { Problem, usePoll } from './poll.js';
@@ -7,7 +7,6 @@ import { clientName, groupBy, targetsOf } from './queues.js';
 import { Matches } from './search.js';
 
 const ROW = 28; // pixels, as in console.css
-const TEXT_MAX = 200;
 
 /** What is known of a namespace: which elements there are, and of those that were opened, which are below. */
 class Elements {
@@ -181,20 +180,13 @@ const Holders = ({ locks }) => html`<span class=${`lock ${lockKind(locks[0]).cla
 const Below = ({ held, waiting, isPartial }) => html`<span class="lock below" title="Locks and waiting requests below this element">
   ○ ${isPartial ? 'at least ' : ''}${[held && `${count(held)} held`, waiting && `${count(waiting)} waiting`].filter(Boolean).join(', ')} below</span>`;
 
-/** The value in a line. */
-const preview = (value) => {
-  if (!value?.bytes) return '';
-  const text = textOf(value);
-  return text === null ? size(atob(value.bytes).length) : text.slice(0, TEXT_MAX).replace(/\s+/g, ' ');
-};
-
 const Row = ({ path, depth, element, open, isLeaf, holders, requests, below, covered, selected, onSelect, onToggle }) => {
   const fresh = element?.at > Date.now() - 1500;
   return html`<div class=${`row ${selected ? 'selected' : ''} ${covered ? 'covered' : ''} ${fresh ? 'fresh' : ''}`} role="treeitem" aria-level=${depth + 1}
       aria-expanded=${isLeaf ? null : open} aria-selected=${selected} style=${{ paddingLeft: `${depth * 18 + 6}px` }} onClick=${onSelect} onDblClick=${onToggle}>
     ${isLeaf ? html`<span class="twist"></span>` : html`
       <button class="twist" tabindex="-1" aria-hidden="true" onClick=${(event) => { event.stopPropagation(); onToggle(); }}>${open ? '▾' : '▸'}</button>`}
-    <span class=${`path ${element || path === '/' ? '' : 'quiet'}`} title=${element || path === '/' ? path : `${path} is not registered`}>${nameOf(path)}</span>
+    <span class=${`path ${element || path === '/' ? '' : 'quiet'}`} title=${element || path === '/' ? path : `${path} is not registered`}>${visible(nameOf(path))}</span>
     ${holders && html`<${Holders} locks=${holders} />`}
     ${requests && html`<span class="lock below">${count(requests.length)} waiting</span>`}
     ${below && !open && !isLeaf && html`<${Below} ...${below} />`}

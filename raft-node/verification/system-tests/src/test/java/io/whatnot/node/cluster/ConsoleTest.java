@@ -177,7 +177,7 @@ final class ConsoleTest {
             browser.click("dialog .danger");
 
             await().atMost(SOON).untilAsserted(() -> assertThat(lease.isHeld()).isFalse());
-            browser.awaitText(".details", "session " + lease.id().session(), "It has ended.");
+            browser.awaitText(".details", "session " + lease.id().session(), "It may have ended.");
         }
     }
 

@@ -84,6 +84,16 @@ final class ConsoleTruthTest {
     }
 
     @Test
+    void invisibleCharactersAndBinaryValuesAreNamed() throws Exception {
+        Namespace namespace = ada.namespace("invisible");
+        namespace.put("/ab\u202Ecd", Value.of("\uFEFFx"));
+        namespace.put("/binary", Value.of(new byte[] {'a', 0, 'b'}, ""));
+        console.open("ada", "events/invisible");
+
+        browser.awaitText(".events", "/ab⟨U+202E⟩cd", "⟨U+FEFF⟩x", "3 B");
+    }
+
+    @Test
     void aSearchMarksTheRightLettersAndSaysWhenItRan() throws Exception {
         ada.namespace("search").put("/city", Value.of("İİİ Needle"));
         console.open("ada", "tree/search");

@@ -385,6 +385,10 @@ final class HttpClusterTest {
         assertRefused(get("/api/v2/list"), 404, "/api/v2/list does not exist");
         assertRefused(get("/api/v1/revoke"), 405, "takes POST, not GET");
         assertRefused(post("/api/v1/revoke", "{\"session\":\"x\"}"), 400, "the body is not valid JSON for AdminRevoke");
+        String lease = "{\"session\":\"1\",\"sequence\":\"1\"";
+        assertRefused(post("/api/v1/revoke?onlyWaiting=true", lease + "}"), 400, "put onlyWaiting into the body");
+        assertRefused(post("/api/v1/revoke", lease + "},\"onlyWaiting\":true}"), 400, "not valid JSON");
+        assertRefused(post("/api/v1/revoke", lease + ",\"sequence\":\"2\"}"), 400, "Duplicate");
     }
 
     private static void assertRefused(HttpResponse<String> answer, int status, String words) {
