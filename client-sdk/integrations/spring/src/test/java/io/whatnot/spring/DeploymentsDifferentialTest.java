@@ -92,8 +92,9 @@ final class DeploymentsDifferentialTest {
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> {
                         cached.pause();
-                        reads(1, features).forEach(read -> read.action.apply(cached));
-                        reads(2, features).forEach(read -> read.action.apply(cached));
+                        for (Step read : reads(1, features)) {
+                            var unused = read.action.apply(cached);
+                        }
                         return cached.store().statistics().getSecondLevelCacheHitCount() > 0;
                     });
         } finally {
