@@ -8,6 +8,7 @@ import org.junit.jupiter.api.TestClassOrder;
 import org.springframework.boot.autoconfigure.orm.jpa.HibernatePropertiesCustomizer;
 import org.springframework.boot.test.autoconfigure.orm.jpa.DataJpaTest;
 import org.springframework.context.annotation.Import;
+import org.springframework.test.context.TestPropertySource;
 
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 final class Boot3Test {
@@ -23,6 +24,7 @@ final class Boot3Test {
     @Nested
     @DataJpaTest
     @Import(Customizer.class)
+    @TestPropertySource(properties = "whatnot.cache.watch-data-sources=true")
     final class WithCustomizer extends Slices.WithCache {}
 
     @Nested
