@@ -40,14 +40,14 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <warnings.fail>true</warnings.fail>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
     <hessian.version>3.5.6</hessian.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Generated code needs a library that is no older than its generator, and an application's BOM chooses the library.
          So these are the oldest versions that the SDK supports. A node in an application needs a newer protobuf, for JRaft.
          client-sdk/samples/check runs with both. -->
@@ -57,43 +57,44 @@
     <spring.version>6.2.19</spring.version>
     <jspecify.version>1.0.1</jspecify.version>
     <snakeyaml.version>3.2</snakeyaml.version>
-    <jackson.version>3.2.4</jackson.version>
-    <nimbus.version>10.10</nimbus.version>
-    <tcnative.version>2.0.84.Final</tcnative.version>
+    <jackson.version>3.3.1</jackson.version>
+    <nimbus.version>10.11.1</nimbus.version>
+    <tcnative.version>2.0.87.Final</tcnative.version>
     <scalecube.version>2.7.10</scalecube.version>
-    <reactor.version>3.8.8</reactor.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <prometheus.version>1.7.0</prometheus.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <reactor.version>3.9.1</reactor.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <!-- The WebJars of 10.26.5 to 10.28.1 have CVE-2026-22028. .lint/package.json has the same version, for its types. -->
     <preact.version>10.26.4</preact.version>
     <htm.version>3.1.1</htm.version>
     <!-- The oldest that is supported. scripts/checks/hibernate also runs the tests with 7. -->
-    <hibernate.version>6.6.53.Final</hibernate.version>
+    <hibernate.version>6.6.59.Final</hibernate.version>
     <!-- Spring Boot sets its own version, so use only what Caffeine 3.1 has. -->
-    <caffeine.version>3.2.2</caffeine.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <!-- This artifact has its own packages, so it does not meet an application's Kryo. -->
-    <kryo.version>5.6.2</kryo.version>
+    <kryo.version>5.7.1</kryo.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>3.30.17</jline.version>
+    <jline.version>4.7.1</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <selenium.version>4.49.0</selenium.version>
-    <h2.version>2.3.232</h2.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <selenium.version>4.55.0</selenium.version>
+    <h2.version>2.6.260</h2.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <!-- The paths that Error Prone leaves out; scripts/lint can add more. -->
     <lint.excluded>.*/target/generated-.*</lint.excluded>
     <test.output.redirected>true</test.output.redirected>
-    <test.jvm.args></test.jvm.args>
+    <!-- Netty and JRaft use native code and Unsafe. -->
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
     <tests.heap></tests.heap>
     <!-- JUnit tags; docs/contributors/testing.md says what runs these tests. -->
     <tests.excluded>slow,database,faults,releases,thorough,benchmark</tests.excluded>
@@ -121,13 +122,13 @@
       <dependency><groupId>com.alipay.sofa</groupId><artifactId>hessian</artifactId><version>${hessian.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId><version>4.0.0</version></dependency>
-      <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>5.18.1</version></dependency>
+      <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>5.19.1</version></dependency>
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>9.11.1</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>4.0.7</version></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>4.2.40</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.22.0</version></dependency>
-      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.20.0</version></dependency>
-      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.52.0</version></dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.54.0</version></dependency>
 
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
@@ -173,10 +174,10 @@
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
           </configuration>
@@ -192,7 +193,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution><goals><goal>jar-no-fork</goal></goals></execution>
           </executions>
@@ -217,12 +218,12 @@
             </execution>
           </executions>
         </plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
           <executions>
             <execution>
               <!-- A module that ships its libraries gives this a phase and a folder. conf/licences has what their jars lack. -->
@@ -240,17 +241,17 @@
           </executions>
         </plugin>
         <plugin>
-          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
+          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.oldest.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${protobuf.oldest.version}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
                 <version>${grpc.oldest.version}</version>
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
         </plugin>
         <plugin>
@@ -280,7 +281,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>-XX:-OmitStackTraceInFastThrow -XX:+UseParallelGC -Xmn256m ${tests.heap} ${tests.compiler} ${test.jvm.args}</argLine>
             <runOrder>${tests.order}</runOrder>
@@ -316,7 +317,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>whole-tree</id>
@@ -326,8 +327,8 @@
                 <dependencyConvergence/>
                 <requireUpperBoundDeps/>
                 <banDuplicatePomDependencyVersions/>
-                <requireMavenVersion><version>[3.8.6,)</version></requireMavenVersion>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
                 <bannedDependencies>
                   <excludes>
                     <exclude>log4j:log4j</exclude>
@@ -457,17 +458,9 @@
     <profile>
       <!-- A newer javac may warn of what nobody could know of; whoever just wants to build is not to be stopped by that. -->
       <id>newer-javac</id>
-      <activation><jdk>[18,)</jdk></activation>
+      <activation><jdk>[26,)</jdk></activation>
       <properties>
         <warnings.fail>false</warnings.fail>
-      </properties>
-    </profile>
-    <profile>
-      <!-- What javac and the libraries' natives want to be told from JDK 24 on. -->
-      <id>newer-jdk</id>
-      <activation><jdk>[24,)</jdk></activation>
-      <properties>
-        <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
       </properties>
     </profile>
   </profiles>

@@ -29,5 +29,8 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run ${{ matrix.steps }}

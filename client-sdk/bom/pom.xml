@@ -17,9 +17,9 @@
   <properties>
     <!-- The version of all artifacts. The samples and the manual show it too, and DocumentsTest compares them with this one. -->
     <revision>0.7.0-SNAPSHOT</revision>
-    <netty.version>4.2.21.Final</netty.version>
-    <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
   </properties>
 
   <dependencyManagement>
@@ -49,7 +49,7 @@
     <pluginManagement>
       <plugins>
         <!-- For "./mvnw spotless:apply", Maven looks the plugin up in each module, also in this one. -->
-        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -57,7 +57,7 @@
         <!-- An installed pom must have the version in place of the property. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <updatePomFile>true</updatePomFile>

@@ -2,8 +2,8 @@
 #
 #     docker build -t whatnot -f conf/container/Dockerfile .
 #
-# compose.yaml in this folder runs three nodes. You can use any base image with bash and Java 17 or newer.
-ARG BASE=eclipse-temurin:17-jre
+# compose.yaml in this folder runs three nodes. You can use any base image with bash and Java 25 or newer.
+ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 
 # ADD unpacks the archive.

@@ -20,7 +20,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.8</version><scope>runtime</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.10</version><scope>runtime</scope></dependency>
 
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -53,6 +53,7 @@
             <goals><goal>single</goal></goals>
             <configuration>
               <descriptors><descriptor>assembly.xml</descriptor></descriptors>
+              <tarLongFileMode>posix</tarLongFileMode>
               <finalName>whatnot-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <!-- It is for servers, not for Maven repositories. -->

@@ -166,15 +166,6 @@ class_path() {
   fi
 }
 
-# Prints the folder of the newest JDK beside the current one.
-newest_jdk() {
-  local this javac
-  this=$(dirname "$(dirname "$(readlink -f "$java")")")
-  for javac in "$(dirname "$this")"/*/bin/javac; do
-    echo "$("$javac" -version 2>&1 | sed 's/[^0-9]*\([0-9]*\).*/\1/') $(dirname "$(dirname "$javac")")"
-  done | sort -n | tail -1 | cut -d' ' -f2-
-}
-
 # Java starts faster with an archive of classes. Our archive contains the classes of the JDK and the libraries, so it stays valid when
 # our own code changes. This is the file for the current JDK and libraries.
 class_data() {
@@ -214,7 +205,7 @@ ensure_class_data() {
       WHATNOT_CLI_OPTS="$options -XX:DumpLoadedClassList=client" "$root/scripts/whatnot" --timeout 60 \
         bench mixed --workers 4 --warm-up 0 --seconds 1
   ) >"$folder/log" 2>&1 &&
-    # Newer JDKs number the classes, each list by itself: without the numbers the two lists can be one.
+    # Java numbers the classes, each list by itself: without the numbers the two lists can be one.
     sed -E '/ (source|super): /d; s/ id: [0-9]+$//' "$folder/node" "$folder/client" | sort -u >"$folder/classes" &&
     "$java" $(jvm_flags) -Xshare:dump -XX:SharedClassListFile="$folder/classes" -XX:SharedArchiveFile="$folder/archive" -Xmx256m \
       -cp "$(library_jars | paste -sd: -)" >>"$folder/log" 2>&1; then

@@ -8,8 +8,8 @@
   <version>1.0</version>
 
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -35,7 +35,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <failIfNoTests>true</failIfNoTests>

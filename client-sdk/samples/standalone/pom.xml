@@ -8,7 +8,7 @@
 
   <properties>
     <whatnot.version>0.7.0-SNAPSHOT</whatnot.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <main>com.example.shop.Main</main>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -22,7 +22,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>2.0.17</version>
+      <version>2.0.20</version>
       <scope>runtime</scope>
     </dependency>
   </dependencies>
@@ -32,7 +32,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <configuration>
           <mainClass>${main}</mainClass>
         </configuration>
@@ -56,7 +56,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- The same under Spring Boot's choice of versions: add -Dspring-boot.version=4.2.0 to the command. -->
+      <!-- The same under Spring Boot's choice of versions: add -Dspring-boot.version=4.2.1 to the command. -->
       <id>spring-boot</id>
       <activation>
         <property>

@@ -8,12 +8,12 @@ die() {
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
   java=$JAVA_HOME/bin/java
 else
-  java=$(command -v java) || die "java is not on the PATH: install Java 17 or newer, or set JAVA_HOME."
+  java=$(command -v java) || die "java is not on the PATH: install Java 25 or newer, or set JAVA_HOME."
 fi
 
 # On macOS, /usr/bin/java only forwards to a JDK.
 if [ "$java" = /usr/bin/java ] && [ -x /usr/libexec/java_home ]; then
-  java=$(/usr/libexec/java_home 2>/dev/null)/bin/java || die "No JDK is installed: install Java 17 or newer, or set JAVA_HOME."
+  java=$(/usr/libexec/java_home 2>/dev/null)/bin/java || die "No JDK is installed: install Java 25 or newer, or set JAVA_HOME."
 fi
 
 # This file identifies the JDK. Asking Java for its version would take a second on a busy machine.
@@ -38,16 +38,12 @@ jdk_version() {
   echo "$version"
 }
 
-# The flags that depend on the JDK. Newer JDKs need permissions for libraries. Older ones would write statistics for jstat 20 times a second.
+# Refuses an old Java, and prints the permissions that Netty and JRaft need.
 jvm_flags() {
   version=$(jdk_version)
-  [ -n "$version" ] || die "The version of $java is unknown: install Java 17 or newer, or set JAVA_HOME."
-  [ "$version" -ge 17 ] || die "$java is Java $version: install Java 17 or newer, or set JAVA_HOME."
-  if [ "$version" -ge 24 ]; then
-    echo "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
-  else
-    echo "-XX:PerfDataSamplingInterval=1000"
-  fi
+  [ -n "$version" ] || die "The version of $java is unknown: install Java 25 or newer, or set JAVA_HOME."
+  [ "$version" -ge 25 ] || die "$java is Java $version: install Java 25 or newer, or set JAVA_HOME."
+  echo "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
 }
 
 has_few_cores() {
@@ -109,7 +105,7 @@ memory_limits() {
 #
 # Java soon touches all the space that it has for new objects, even in an idle node. So the heap starts small. When that is full, the first
 # collection of old objects, which is still short, gives it its full size for good. It has that size at once if the user's options tune
-# the collector, and with the serial collector of a Java after 21: that of Java 25 puts this collection off until the whole heap is full.
+# the collector, and with the serial collector, which puts this collection off until the whole heap is full.
 node_heap() {
   kilobytes=$(sed -n 's/^MemTotal: *\([0-9]*\) kB/\1/p' "$1/proc/meminfo" 2>/dev/null || true)
   megabytes=$((${kilobytes:-8388608} / 1024 / 8))
@@ -119,15 +115,13 @@ node_heap() {
     share=$((limit / 1048576 * 7 / 10))
     [ "$megabytes" -le "$share" ] || megabytes=$share
   done
-  # The serial collector would use a third of a large heap for new objects.
-  young=$((megabytes >= 512 ? 96 : megabytes / 3))
-  if [ "$megabytes" -lt 128 ] || tunes_collector "${2:-}" || { has_few_cores && [ "$(jdk_version)" -gt 21 ]; }; then
+  if [ "$megabytes" -lt 128 ] || tunes_collector "${2:-}" || has_few_cores; then
     echo "-Xms${megabytes}m -Xmx${megabytes}m"
-    [ -z "$(collector)" ] || [ "$megabytes" -lt 512 ] || echo "-Xmn${young}m"
+    # The serial collector would use a third of a large heap for new objects.
+    [ -z "$(collector)" ] || [ "$megabytes" -lt 512 ] || echo "-Xmn96m"
   else
     # MetaspaceSize keeps the loading of classes from causing that first collection.
     echo "-Xms40m -Xmx${megabytes}m -XX:MinHeapFreeRatio=99 -XX:MaxHeapFreeRatio=100 -XX:MetaspaceSize=96m"
-    [ -z "$(collector)" ] || echo "-XX:NewSize=8m -XX:MaxNewSize=${young}m -XX:NewRatio=1"
   fi
 }
 
@@ -138,15 +132,12 @@ tunes_collector() {
   esac
 }
 
-# native_trimming OPTIONS: makes Java return the memory that its compilers have freed. Only some builds of Java 17 and 21 know the flag, and some of these
-# call it experimental.
+# native_trimming OPTIONS: makes Java return the memory that its compilers have freed. Only GNU's C library can do that, and Java warns with others.
 native_trimming() {
   case "$1 ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
-    *TrimNativeHeapInterval=*) return 0 ;;
+    *TrimNativeHeapInterval=*) ;;
+    *) ! getconf GNU_LIBC_VERSION >/dev/null 2>&1 || echo "-XX:TrimNativeHeapInterval=20000" ;;
   esac
-  if grep -qsF TrimNativeHeapInterval "${jdk_release%/*}/lib/server/libjvm.so"; then
-    echo "-XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=20000"
-  fi
 }
 
 # node_memory OPTIONS: the flags for a node's heap and collector that the user's options leave open. WHATNOT_HEAP_PERCENT replaces the rule of
@@ -190,10 +181,10 @@ sets_archive() {
   esac
 }
 
-# node_archive HOME: the archive for the nodes of the package in HOME, without its extension; see bin/prepare. Its name depends on the JDK and the jars, so that a node
+# node_archive HOME: the AOT cache for the nodes of the package in HOME; see bin/prepare. Its name depends on the JDK and the jars, so that a node
 # never runs cached classes of another version.
 node_archive() {
-  echo "$1/node-$({ jdk_version && cat "$java" "$1"/lib/whatnot-*.jar && LC_ALL=C ls "$1/lib"; } | cksum | cut -d' ' -f1)"
+  echo "$1/node-$({ jdk_version && cat "$java" "$1"/lib/whatnot-*.jar && LC_ALL=C ls "$1/lib"; } | cksum | cut -d' ' -f1).aot"
 }
 
 # client_jars HOME: the class path of the command-line client in the package in HOME. Java opens each jar at its start, so this leaves out those of nodes.

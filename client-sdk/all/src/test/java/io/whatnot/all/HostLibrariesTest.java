@@ -81,10 +81,8 @@ final class HostLibrariesTest {
         ProcessBuilder java = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-Djava.io.tmpdir=" + folder);
-        if (Runtime.version().feature() >= 23) {
-            java.command().add("--sun-misc-unsafe-memory-access=allow");
-        }
         java.command().addAll(List.of(flags));
         java.command().add(Application.class.getName());
         java.command().addAll(FreePorts.pairs(2));

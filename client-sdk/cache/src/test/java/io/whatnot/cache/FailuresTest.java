@@ -69,10 +69,9 @@ final class FailuresTest extends Processes {
                 .isLessThan(100);
     }
 
-    @SuppressWarnings("deprecation") // threadId() is not in Java 17
     private static long waitsOfThisThread() {
         return ManagementFactory.getThreadMXBean()
-                .getThreadInfo(Thread.currentThread().getId())
+                .getThreadInfo(Thread.currentThread().threadId())
                 .getWaitedCount();
     }
 

@@ -174,32 +174,33 @@ final class LauncherTest {
         write("machine/proc/self/cgroup", "5:cpu,cpuacct:/\n" + group);
         write("machine/sys/fs/cgroup/" + file, limit);
 
-        assertThat(run(fakeJava() + "node_heap machine")).startsWith("-Xms40m -Xmx" + megabytes + "m ");
-        assertThat(run("node_heap machine -XX:+AlwaysPreTouch"))
-                .startsWith("-Xms" + megabytes + "m -Xmx" + megabytes + "m\n");
+        String fixed = "-Xms" + megabytes + "m -Xmx" + megabytes + "m\n";
+        assertThat(run("nproc() { echo 4; }; node_heap machine")).startsWith("-Xms40m -Xmx" + megabytes + "m ");
+        assertThat(run("nproc() { echo 4; }; node_heap machine -XX:+AlwaysPreTouch"))
+                .startsWith(fixed);
+        assertThat(run("nproc() { echo 2; }; node_heap machine")).startsWith(fixed);
     }
 
     @ParameterizedTest
     @CsvSource({"-Xmn200m", "-XX:NewRatio=3", "-XX:MaxHeapFreeRatio=50", "-XX:MaxMetaspaceSize=80m", "-XX:+UseG1GC"})
     void aUserWhoTunesTheCollectorGetsNoFlagsForAGrowingHeap(String option) throws Exception {
-        assertThat(run(fakeJava() + "OMP_NUM_THREADS=2 node_memory " + option))
+        assertThat(run(fakeJava() + "OMP_NUM_THREADS=4 node_memory " + option))
                 .doesNotContain("-Xms40m", "HeapFreeRatio", "NewRatio", "MetaspaceSize");
     }
 
     @Test
-    void onlyAJavaThatKnowsTheFlagTrimsItsNativeMemory() throws Exception {
-        assertThat(run(fakeJava() + "native_trimming ''")).isEmpty();
+    void nativeMemoryIsTrimmedOnlyWithGnusCLibrary() throws Exception {
+        assertThat(run("getconf() { false; }; native_trimming ''")).isEmpty();
 
-        write("my java/lib/server/libjvm.so", "TrimNativeHeapInterval");
-        assertThat(run(fakeJava() + "native_trimming ''")).contains("-XX:TrimNativeHeapInterval=");
-        assertThat(run(fakeJava() + "native_trimming -XX:TrimNativeHeapInterval=0"))
-                .isEmpty();
+        String gnu = "getconf() { echo glibc 2.36; }; native_trimming ";
+        assertThat(run(gnu + "''")).startsWith("-XX:TrimNativeHeapInterval=");
+        assertThat(run(gnu + "-XX:TrimNativeHeapInterval=0")).isEmpty();
     }
 
     /** Returns the commands that select a Java which prints its arguments. Like that of a version manager, it has no file "release". */
     private String fakeJava() throws IOException {
         Path java =
-                write("my java/bin/java", "#!/bin/sh\necho 'java.specification.version = 17'\nprintf '%s\\n' \"$@\"");
+                write("my java/bin/java", "#!/bin/sh\necho 'java.specification.version = 25'\nprintf '%s\\n' \"$@\"");
         assertThat(java.toFile().setExecutable(true)).isTrue();
         return "export JAVA_HOME=\"$PWD/my java\"; . scripts/lib/common.sh; ";
     }

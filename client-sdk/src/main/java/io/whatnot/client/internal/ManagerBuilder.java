@@ -31,7 +31,6 @@ import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
-import io.whatnot.core.wire.Leftovers;
 import io.whatnot.core.wire.Relocation;
 import io.whatnot.core.wire.SharedThreads;
 import io.whatnot.core.wire.ThisProcess;
@@ -501,7 +500,6 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                     wire.close();
                     release.run();
                     callbacks.close();
-                    Leftovers.forgetRecords();
                 });
     }
 

@@ -148,7 +148,7 @@ final class PackageTest {
                 .contains("io.whatnot.node.NodeMain source: shared objects file");
     }
 
-    /** Java 17 ignores the archived classes of jars whose path has a space. */
+    /** Java may ignore the archived classes of jars whose path has a space. */
     @Test
     @Tag("thorough")
     void thePreparationSaysIfJavaDoesNotUseTheArchives() throws Exception {
@@ -242,26 +242,26 @@ final class PackageTest {
 
     @Test
     void anOldJavaAndNoJavaAreNamedWithWhatToDo() throws Exception {
-        Path old = javaThatSays("    java.specification.version = 1.8");
+        Path old = javaThatSays("    java.specification.version = 21");
         Path broken = javaThatSays("Segmentation fault");
         for (String program : List.of("whatnot-node", "whatnot")) {
             assertThat(run(Map.of("JAVA_HOME", old.toString()), program(program).toString(), "--help"))
                     .isEqualTo(new Ran(
-                            FAILED, old + "/bin/java is Java 8: install Java 17 or newer, or set JAVA_HOME.\n"));
+                            FAILED, old + "/bin/java is Java 21: install Java 25 or newer, or set JAVA_HOME.\n"));
             assertThat(run(
                             Map.of("JAVA_HOME", broken.toString()),
                             program(program).toString(),
                             "--help"))
                     .isEqualTo(new Ran(
                             FAILED,
-                            "The version of " + broken + "/bin/java is unknown: install Java 17 or newer,"
+                            "The version of " + broken + "/bin/java is unknown: install Java 25 or newer,"
                                     + " or set JAVA_HOME.\n"));
         }
     }
 
     @Test
     void theOptionsOfAUserReplaceTheHeapAndTheCollectorThatTheLauncherChooses() throws Exception {
-        Path java = javaThatSays("    java.specification.version = 17");
+        Path java = javaThatSays("    java.specification.version = 25");
         Map<String, String> home = Map.of("JAVA_HOME", java.toString());
         String node = program("whatnot-node").toString();
 
@@ -278,7 +278,7 @@ final class PackageTest {
 
     @Test
     void theCompilerIsLimitedOnlyWithFewCoresAndIfTheUserSetsNoLimit() throws Exception {
-        String java = javaThatSays("    java.specification.version = 17").toString();
+        String java = javaThatSays("    java.specification.version = 25").toString();
         String node = program("whatnot-node").toString();
         String cores = "OMP_NUM_THREADS"; // nproc prints this variable if it is set
 

@@ -51,7 +51,7 @@ public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
                     case "EC" -> "SHA256withECDSA";
                     default -> key.getAlgorithm();
                 });
-        byte[] message = {1}; // JDK 17 verifies no EdDSA signature of an empty message
+        byte[] message = {1};
         signature.initSign(key);
         signature.update(message);
         byte[] signed = signature.sign();

@@ -1,26 +1,18 @@
 package io.whatnot.core.wire;
 
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
-import java.lang.runtime.ObjectMethods;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes what Netty and the JDK would keep of an application's class loader after its client is closed.
  *
- * <p>Some things stay after the last close. One thread of Netty stays a second longer, which Tomcat does not report. With {@code
- * raft.log: rocksdb} on Java 17, the JDK's "process reaper" stays until a minute after the node's start. With the separate
- * artifacts, JRaft's static threads stay while the application runs JRaft nodes of its own. Java 25 holds the class loader by a
- * soft reference, so it may collect it only when memory is short.
+ * <p>Some things stay after the last close. One thread of Netty stays a second longer, which Tomcat does not report. With the
+ * separate artifacts, JRaft's static threads stay while the application runs JRaft nodes of its own. The JDK holds the class
+ * loader by a soft reference, so it may collect it only when memory is short.
  */
 public final class Leftovers {
-    private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
-
     /** Netty's methods, by reflection, because this module does not depend on Netty. */
     private record ThreadLocals(Method ofThisThread, Method removeAll) {}
 
@@ -54,27 +46,6 @@ public final class Leftovers {
             action.run();
             return action;
         });
-    }
-
-    /**
-     * Java 17 keeps the class of the record whose {@code equals}, {@code hashCode} or {@code toString} it has linked
-     * last, in the caches of its static method handles. Linking them for a class of the JDK replaces the cached class.
-     */
-    public static void forgetRecords() {
-        // Later versions keep it by a soft reference, and the system class loader stays anyway.
-        if (Runtime.version().feature() > 17
-                || ClassLoader.getSystemClassLoader().equals(Leftovers.class.getClassLoader())) {
-            return;
-        }
-        MethodHandle component = MethodHandles.identity(String.class);
-        try {
-            for (String method : List.of("equals", "hashCode", "toString")) {
-                ObjectMethods.bootstrap(
-                        MethodHandles.lookup(), method, MethodHandle.class, String.class, "a", component);
-            }
-        } catch (Throwable e) {
-            LOG.debug("the JDK may keep the class loader of a closed client", e);
-        }
     }
 
     /** The finalizer of Netty's allocator needs these classes, and the loader of an undeployed application refuses them with a stack trace. */

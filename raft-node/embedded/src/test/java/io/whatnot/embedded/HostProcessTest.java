@@ -8,10 +8,8 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.StartsProcesses;
 import java.io.File;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,8 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import jdk.jfr.FlightRecorder;
@@ -36,8 +32,6 @@ final class HostProcessTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
     Path folder;
-
-    private Path jdk = Path.of(System.getProperty("java.home"));
 
     /** The arguments are the instances' endpoints. */
     public static void main(String[] endpoints) throws Exception {
@@ -79,7 +73,7 @@ final class HostProcessTest {
 
     private void requireSuccessWith(String classPath, String... flags) throws Exception {
         List<String> command = new ArrayList<>(List.of(
-                jdk.resolve("bin/java").toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-Djava.io.tmpdir=" + folder,
                 "-cp",
@@ -124,23 +118,8 @@ final class HostProcessTest {
         requireSuccessWith("target/older/disruptor-3.4.4.jar" + File.pathSeparator + others);
     }
 
-    /** It takes the newest JDK beside this one, because only 23 and later can deny it. */
     @Test
     void unsafeIsNotNeeded() throws Exception {
-        try (DirectoryStream<Path> installed = Files.newDirectoryStream(jdk.resolveSibling(""))) {
-            for (Path other : installed) {
-                jdk = versionOf(other) > versionOf(jdk) ? other : jdk;
-            }
-        }
-        requireSuccessWith(
-                CLASS_PATH,
-                versionOf(jdk) >= 23 ? new String[] {"--sun-misc-unsafe-memory-access=deny"} : new String[0]);
-    }
-
-    private static int versionOf(Path jdk) throws IOException {
-        Path release = jdk.resolve("release");
-        Matcher version = Pattern.compile("JAVA_VERSION=\"([0-9]+)")
-                .matcher(Files.isRegularFile(release) ? Files.readString(release) : "");
-        return version.find() ? Integer.parseInt(version.group(1)) : 0;
+        requireSuccessWith(CLASS_PATH, "--sun-misc-unsafe-memory-access=deny");
     }
 }

@@ -126,7 +126,7 @@ public final class AccessCommands {
             return 0;
         }
 
-        /** Without a terminal older JDKs have no console, and newer ones one that reads nothing. */
+        /** Without a terminal there is no console, and at the end of the input no password. */
         @SuppressWarnings("SystemConsoleNull")
         private char[] ask() {
             Console console = System.console();

@@ -56,7 +56,7 @@ public final class Progress implements AutoCloseable {
         return progress;
     }
 
-    /** Java 17 can't tell this of a single stream. JLine starts a process for it, so short commands never ask. */
+    /** The JDK can't tell this of a single stream. JLine starts a process for it, so short commands never ask. */
     private static boolean isTerminal(SystemStream stream) {
         try {
             return TerminalProvider.load("exec").isSystemStream(stream);

@@ -54,6 +54,7 @@ public final class OpenTelemetryTracing implements Tracing {
 
     private static final TextMapGetter<String> GETTER = new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // it is abstract in the versions that Spring Boot chooses
         public Iterable<String> keys(String traceparent) {
             return List.of(TRACEPARENT);
         }

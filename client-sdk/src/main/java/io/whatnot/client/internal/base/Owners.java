@@ -67,8 +67,7 @@ public final class Owners {
     }
 
     /** A process never reuses thread ids. */
-    @SuppressWarnings("deprecation") // threadId() is not in Java 17
     private static String threadItself() {
-        return "thread-" + Thread.currentThread().getId();
+        return "thread-" + Thread.currentThread().threadId();
     }
 }

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** The network as the JDK sees it. */
 final class SystemNetwork implements Network {
     private static final int CACHE_SECONDS_DEFAULT = 30;
-    private static final int FOR_EVER = -1;
     private static final int ANY_PORT = 9;
 
     @Override
@@ -28,22 +27,15 @@ final class SystemNetwork implements Network {
     }
 
     @Override
-    @SuppressWarnings("removal") // JDK 17 caches for ever by default if there is a security manager
     public Duration cacheTime() {
-        return cacheTime(
-                Security::getProperty,
-                System::getProperty,
-                System.getSecurityManager() == null ? CACHE_SECONDS_DEFAULT : FOR_EVER);
+        return cacheTime(Security::getProperty, System::getProperty);
     }
 
-    /** The JDK has no API for its cache, so this reads the same properties. From JDK 21 on, a stale answer may follow. */
-    static Duration cacheTime(
-            Function<String, @Nullable String> security,
-            Function<String, @Nullable String> system,
-            int defaultSeconds) {
+    /** The JDK has no API for its cache, so this reads the same properties. A stale answer may follow a fresh one. */
+    static Duration cacheTime(Function<String, @Nullable String> security, Function<String, @Nullable String> system) {
         int fresh = number(security.apply("networkaddress.cache.ttl"), Integer::valueOf)
                 .or(() -> number(system.apply("sun.net.inetaddr.ttl"), Integer::decode))
-                .orElse(defaultSeconds);
+                .orElse(CACHE_SECONDS_DEFAULT);
         if (fresh < 0) {
             throw new IllegalStateException(
                     "trustAfter needs current answers from DNS, but this JVM caches addresses for"

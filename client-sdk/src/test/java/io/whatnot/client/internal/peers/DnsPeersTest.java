@@ -149,6 +149,6 @@ final class DnsPeersTest {
     }
 
     private static long cacheSeconds(Map<String, String> properties) {
-        return SystemNetwork.cacheTime(properties::get, properties::get, 30).toSeconds();
+        return SystemNetwork.cacheTime(properties::get, properties::get).toSeconds();
     }
 }

@@ -51,7 +51,6 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     boolean hasEnded;
     boolean hasOtherSecret;
     boolean isCutOff;
-    /** As release 565fbcc1 does. */
     /** Its requests to other instances get lost, while Raft works. */
     boolean isMute;
 

@@ -28,10 +28,11 @@ final class Instance implements AutoCloseable {
     private final Path log;
     private final Process process;
 
-    Instance(String jdk, String cluster, long seed, boolean isGuarded) throws IOException {
+    Instance(boolean hasVirtualThreads, String cluster, long seed, boolean isGuarded) throws IOException {
         log = Path.of("target", cluster + "-" + seed + ".log");
         process = new ProcessBuilder(
-                        Path.of(jdk, "bin", "java").toString(),
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Dvirtual.threads=" + hasVirtualThreads,
                         "-Xmx256m",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",

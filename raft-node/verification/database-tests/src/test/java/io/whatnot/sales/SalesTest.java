@@ -18,8 +18,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Two instances run random {@link Program}s on the same few products, and no sale is lost or doubled. Every second instance runs on
- * the newest JDK, with virtual threads if that has them. scripts/checks/sales starts the database.
+ * Two instances run random {@link Program}s on the same few products, and no sale is lost or doubled. Every second instance uses
+ * virtual threads. scripts/checks/sales starts the database.
  */
 final class SalesTest {
     private static final long SEED = Long.getLong("seed", 1);
@@ -47,8 +47,8 @@ final class SalesTest {
     }
 
     private Instance start() throws IOException {
-        String jdk = System.getProperty(all.size() % 2 == 0 ? "java.home" : "newest.jdk");
-        Instance instance = new Instance(jdk, cluster, (1_000 * SEED + all.size()) * 1_000_000, isGuarded);
+        boolean hasVirtualThreads = all.size() % 2 == 1;
+        Instance instance = new Instance(hasVirtualThreads, cluster, (1_000 * SEED + all.size()) * 1_000_000, isGuarded);
         all.add(instance);
         return instance;
     }

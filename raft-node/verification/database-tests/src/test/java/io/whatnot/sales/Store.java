@@ -22,7 +22,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 @SpringBootApplication
 @EnableAsync
 public class Store {
-    private static final boolean HAS_VIRTUAL_THREADS = Runtime.version().feature() >= 21;
+    private static final boolean HAS_VIRTUAL_THREADS = Boolean.getBoolean("virtual.threads");
     private static final int THREADS = 3;
     private static final int RUNNING_MAX = 3 * THREADS;
 

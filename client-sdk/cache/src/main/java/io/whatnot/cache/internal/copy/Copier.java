@@ -59,7 +59,7 @@ public final class Copier {
     /** Kryo would drop the nanoseconds of the last. */
     private static final Set<Class<?>> DATES = Set.of(Date.class, java.sql.Date.class, Time.class, Timestamp.class);
 
-    /** With Unsafe, Java 24 and later would warn, or refuse each copy. Only libraries share this Kryo, which reads the property once. */
+    /** With Unsafe, Java would warn, or refuse each copy. Only libraries share this Kryo, which reads the property once. */
     private static final String UNSAFE = "kryo.unsafe";
 
     static {

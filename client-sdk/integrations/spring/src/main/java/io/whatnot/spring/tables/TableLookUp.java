@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * out. So a database may be down at the start, and a router may need a tenant.
  */
 final class TableLookUp {
-    /** It is held during queries, so it must not pin a virtual thread. */
     private final Lock lock = new ReentrantLock();
 
     private final Set<DataSource> asked = ConcurrentHashMap.newKeySet();

@@ -89,7 +89,7 @@ public final class NodeProcess implements AutoCloseable {
         TestResources.requireShareForProcesses();
         List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // What newer JDKs want to be told, they were told for this JVM.
+        // The node gets the permissions that this JVM has for native code and Unsafe.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(argument -> argument.startsWith("--"))
                 .forEach(command::add);

@@ -63,8 +63,8 @@ class RedeployTest {
 
     private static void assertNothingIsLeft(Path folder, List<String> arguments) throws Exception {
         Path log = folder.resolve("server.log");
-        // Later versions of Java keep the class of a record softly, which is until memory is short.
-        List<String> flags = Runtime.version().feature() > 17 ? List.of("-XX:SoftRefLRUPolicyMSPerMB=0") : List.of();
+        // Java keeps the class of a record softly, which is until memory is short.
+        List<String> flags = List.of("-XX:SoftRefLRUPolicyMSPerMB=0");
         try (NodeProcess server = NodeProcess.start(log, Server.class, flags, arguments)) {
             await().atMost(5, TimeUnit.MINUTES).until(() -> !server.isAlive());
         }

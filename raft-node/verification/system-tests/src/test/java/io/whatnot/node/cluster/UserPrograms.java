@@ -99,7 +99,7 @@ final class UserPrograms {
     static List<String> java(String classPath, String... mainClassAndArguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // Without the flags that this JVM has for a newer JDK, Java would add warnings to the output.
+        // Without the permissions that this JVM has for native code and Unsafe, Java would add warnings to the output.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(argument -> argument.startsWith("--"))
                 .forEach(command::add);
