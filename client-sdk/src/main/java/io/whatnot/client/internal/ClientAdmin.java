@@ -153,9 +153,7 @@ final class ClientAdmin implements Admin {
     public Result.SessionTrace sessionTrace(long session, Consistency consistency) throws InterruptedException {
         List<Result.Traced> found = new ArrayList<>();
         while (true) {
-            long after = found.isEmpty()
-                    ? 0
-                    : found.get(found.size() - 1).request().id().sequence();
+            long after = found.isEmpty() ? 0 : found.getLast().request().id().sequence();
             Result.SessionTrace page = Errors.await(readTrace(session, after, consistency));
             found.addAll(page.requests());
             if (!page.more()) {

@@ -57,7 +57,7 @@ record Listings(Requests requests, String name) {
      * the view has expired. It uses the view while it can, because each new one displaces a view of another client.
      */
     Names nextChildren(AbsolutePath parent, @Nullable Names previous) throws InterruptedException {
-        AbsolutePath after = previous == null ? parent : parent.resolve(previous.names.get(previous.names.size() - 1));
+        AbsolutePath after = previous == null ? parent : parent.resolve(previous.names.getLast());
         long view = previous == null ? 0 : previous.view;
         try {
             return Names.of(read(new Query.List(name, parent, false, false, after, Query.PAGE_MAX, view)));
@@ -82,7 +82,7 @@ record Listings(Requests requests, String name) {
     }
 
     private static AbsolutePath last(Result.Page page) {
-        return page.elements().get(page.elements().size() - 1).path();
+        return page.elements().getLast().path();
     }
 
     /** Reads a page with values. Later pages come from the first page's view, regardless of newer changes. */

@@ -276,11 +276,11 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
     /** Pops deletes until the last one is at or above the path, and returns it; null if none is left. */
     private static @Nullable Place nearest(List<Place> deletes, AbsolutePath path) {
         while (!deletes.isEmpty()) {
-            Place last = deletes.get(deletes.size() - 1);
+            Place last = deletes.getLast();
             if (path.startsWith(last.path())) {
                 return last;
             }
-            deletes.remove(deletes.size() - 1);
+            deletes.removeLast();
         }
         return null;
     }

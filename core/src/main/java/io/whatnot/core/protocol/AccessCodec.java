@@ -24,26 +24,27 @@ public final class AccessCodec {
     // ---- commands
 
     static void put(V1.Request.Builder message, AccessCommand command) {
-        if (command instanceof AccessCommand.AddPermission add) {
-            message.setAddPermission(
-                    V1.AddPermission.newBuilder().setRole(add.role()).setPermission(encode(add.permission())));
-        } else if (command instanceof AccessCommand.RemovePermission remove) {
-            message.setRemovePermission(
-                    V1.RemovePermission.newBuilder().setRole(remove.role()).setPermission(encode(remove.permission())));
-        } else if (command instanceof AccessCommand.RemoveRole remove) {
-            message.setRemoveRole(V1.RemoveRole.newBuilder().setRole(remove.role()));
-        } else if (command instanceof AccessCommand.GrantRole grant) {
-            message.setGrantRole(V1.GrantRole.newBuilder().setUser(grant.user()).setRole(grant.role()));
-        } else if (command instanceof AccessCommand.RevokeRole revoke) {
-            message.setRevokeRole(
-                    V1.RevokeRole.newBuilder().setUser(revoke.user()).setRole(revoke.role()));
-        } else if (command instanceof AccessCommand.SetPassword set) {
-            message.setSetPassword(
-                    V1.SetPassword.newBuilder().setUser(set.user()).setHash(text(set.password())));
-        } else if (command instanceof AccessCommand.RemoveUser remove) {
-            message.setRemoveUser(V1.RemoveUser.newBuilder().setUser(remove.user()));
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case AccessCommand.AddPermission add ->
+                message.setAddPermission(
+                        V1.AddPermission.newBuilder().setRole(add.role()).setPermission(encode(add.permission())));
+            case AccessCommand.RemovePermission remove ->
+                message.setRemovePermission(V1.RemovePermission.newBuilder()
+                        .setRole(remove.role())
+                        .setPermission(encode(remove.permission())));
+            case AccessCommand.RemoveRole remove ->
+                message.setRemoveRole(V1.RemoveRole.newBuilder().setRole(remove.role()));
+            case AccessCommand.GrantRole grant ->
+                message.setGrantRole(
+                        V1.GrantRole.newBuilder().setUser(grant.user()).setRole(grant.role()));
+            case AccessCommand.RevokeRole revoke ->
+                message.setRevokeRole(
+                        V1.RevokeRole.newBuilder().setUser(revoke.user()).setRole(revoke.role()));
+            case AccessCommand.SetPassword set ->
+                message.setSetPassword(
+                        V1.SetPassword.newBuilder().setUser(set.user()).setHash(text(set.password())));
+            case AccessCommand.RemoveUser remove ->
+                message.setRemoveUser(V1.RemoveUser.newBuilder().setUser(remove.user()));
         }
     }
 

@@ -43,20 +43,14 @@ final class KeyCodec {
     static V1.KeyCommand encode(KeyCommand command) {
         V1.KeyCommand.Builder message =
                 V1.KeyCommand.newBuilder().setNamespace(command.namespace()).setUser(command.user());
-        if (command instanceof KeyCommand.Write write) {
-            message.setWrite(encode(write.operation()));
-        } else if (command instanceof KeyCommand.KeepAlive keepAlive) {
-            message.setKeepAlive(keepAlive.lease());
-        } else if (command instanceof KeyCommand.Grant grant) {
-            message.setGrant(V1.KeyLease.newBuilder().setId(grant.lease()).setTtlSeconds(grant.ttlSeconds()));
-        } else if (command instanceof KeyCommand.Revoke revoke) {
-            message.setRevoke(revoke.lease());
-        } else if (command instanceof KeyCommand.Compact compact) {
-            message.setCompact(compact.revision());
-        } else if (command instanceof KeyCommand.Create) {
-            message.setCreate(true);
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case KeyCommand.Write write -> message.setWrite(encode(write.operation()));
+            case KeyCommand.KeepAlive keepAlive -> message.setKeepAlive(keepAlive.lease());
+            case KeyCommand.Grant grant ->
+                message.setGrant(V1.KeyLease.newBuilder().setId(grant.lease()).setTtlSeconds(grant.ttlSeconds()));
+            case KeyCommand.Revoke revoke -> message.setRevoke(revoke.lease());
+            case KeyCommand.Compact compact -> message.setCompact(compact.revision());
+            case KeyCommand.Create _ -> message.setCreate(true);
         }
         return message.build();
     }
@@ -80,29 +74,28 @@ final class KeyCodec {
 
     private static V1.KeyOperation encode(KeyOperation operation) {
         V1.KeyOperation.Builder message = V1.KeyOperation.newBuilder();
-        if (operation instanceof KeyOperation.Put put) {
-            message.setPut(V1.KeyPut.newBuilder()
-                    .setKey(encode(put.key()))
-                    .setValue(CommonCodec.encode(put.value()))
-                    .setLease(put.lease())
-                    .setKeepsValue(put.keepsValue())
-                    .setKeepsLease(put.keepsLease())
-                    .setReturnsPrevious(put.returnsPrevious()));
-        } else if (operation instanceof KeyOperation.Branch branch) {
-            V1.KeyBranch.Builder body = V1.KeyBranch.newBuilder();
-            branch.conditions().forEach(condition -> body.addConditions(encode(condition)));
-            branch.then().forEach(each -> body.addThen(encode(each)));
-            branch.otherwise().forEach(each -> body.addOtherwise(encode(each)));
-            message.setBranch(body);
-        } else if (operation instanceof KeyOperation.Get get) {
-            message.setGet(encode(get));
-        } else if (operation instanceof KeyOperation.Delete delete) {
-            message.setDelete(V1.KeyDelete.newBuilder()
-                    .setFrom(encode(delete.range().from()))
-                    .setUntil(encode(delete.range().until()))
-                    .setReturnsPrevious(delete.returnsPrevious()));
-        } else {
-            throw new AssertionError(operation);
+        switch (operation) {
+            case KeyOperation.Put put ->
+                message.setPut(V1.KeyPut.newBuilder()
+                        .setKey(encode(put.key()))
+                        .setValue(CommonCodec.encode(put.value()))
+                        .setLease(put.lease())
+                        .setKeepsValue(put.keepsValue())
+                        .setKeepsLease(put.keepsLease())
+                        .setReturnsPrevious(put.returnsPrevious()));
+            case KeyOperation.Branch branch -> {
+                V1.KeyBranch.Builder body = V1.KeyBranch.newBuilder();
+                branch.conditions().forEach(condition -> body.addConditions(encode(condition)));
+                branch.then().forEach(each -> body.addThen(encode(each)));
+                branch.otherwise().forEach(each -> body.addOtherwise(encode(each)));
+                message.setBranch(body);
+            }
+            case KeyOperation.Get get -> message.setGet(encode(get));
+            case KeyOperation.Delete delete ->
+                message.setDelete(V1.KeyDelete.newBuilder()
+                        .setFrom(encode(delete.range().from()))
+                        .setUntil(encode(delete.range().until()))
+                        .setReturnsPrevious(delete.returnsPrevious()));
         }
         return message.build();
     }

@@ -12,79 +12,78 @@ public final class QueryCodec {
 
     /** Puts a query into a read. */
     public static void put(V1.Read.Builder read, Query query) {
-        if (query instanceof Query.Get get) {
-            read.setGet(V1.Get.newBuilder()
-                    .setNamespace(get.namespace())
-                    .setPath(get.path().toString()));
-        } else if (query instanceof Query.Closest closest) {
-            read.setClosest(V1.Closest.newBuilder()
-                    .setNamespace(closest.namespace())
-                    .setPath(closest.path().toString()));
-        } else if (query instanceof Query.List list) {
-            read.setList(V1.List.newBuilder()
-                    .setNamespace(list.namespace())
-                    .setPath(list.path().toString())
-                    .setRecursive(list.recursive())
-                    .setValues(list.values())
-                    .setAfter(list.after().toString())
-                    .setLimit(list.limit())
-                    .setView(list.view()));
-        } else if (query instanceof Query.Namespaces) {
-            read.setListNamespaces(V1.ListNamespaces.getDefaultInstance());
-        } else if (query instanceof Query.Settings) {
-            read.setListSettings(V1.ListSettings.getDefaultInstance());
-        } else if (query instanceof Query.Locks locks) {
-            read.setListLocks(V1.ListLocks.newBuilder()
-                    .setNamespace(locks.namespace())
-                    .setPath(locks.path().toString())
-                    .setScope(CommonCodec.encode(locks.scope()))
-                    .setLimit(locks.limit()));
-        } else if (query instanceof Query.Pool pool) {
-            read.setDescribePool(V1.DescribePool.newBuilder()
-                    .setNamespace(pool.namespace())
-                    .setPath(pool.path().toString())
-                    .setLimit(pool.limit()));
-        } else if (query instanceof Query.Sessions sessions) {
-            read.setListSessions(
-                    V1.ListSessions.newBuilder().setAfter(sessions.after()).setLimit(sessions.limit()));
-        } else if (query instanceof Query.Pools pools) {
-            AbsolutePath after = pools.after();
-            read.setListPools(V1.ListPools.newBuilder()
-                    .setNamespace(pools.namespace())
-                    .setAfter(after == null ? "" : after.toString())
-                    .setLimit(pools.limit()));
-        } else if (query instanceof Query.SessionTrace trace) {
-            read.setTraceSession(V1.TraceSession.newBuilder()
-                    .setSession(trace.session())
-                    .setAfter(trace.after())
-                    .setLimit(trace.limit()));
-        } else if (query instanceof Query.PrunePolicies policies) {
-            AbsolutePath after = policies.after();
-            read.setListPrunePolicies(V1.ListPrunePolicies.newBuilder()
-                    .setNamespace(policies.namespace())
-                    .setAfter(after == null ? "" : after.toString())
-                    .setLimit(policies.limit()));
-        } else if (query instanceof Query.KeysWithoutPath keys) {
-            read.setListKeysWithoutPath(V1.ListKeysWithoutPath.newBuilder()
-                    .setNamespace(keys.namespace())
-                    .setAfter(ByteString.copyFrom(keys.after().array())));
-        } else if (query instanceof Query.Waits waits) {
-            read.setListWaits(WaitsCodec.encode(waits));
-        } else if (query instanceof Query.WhoAmI) {
-            read.setWhoAmI(V1.WhoAmI.getDefaultInstance());
-        } else if (query instanceof Query.Users users) {
-            read.setListUsers(V1.ListUsers.newBuilder().setAfter(users.after()).setLimit(users.limit()));
-        } else if (query instanceof Query.Roles roles) {
-            read.setListRoles(V1.ListRoles.newBuilder().setAfter(roles.after()).setLimit(roles.limit()));
-        } else if (query instanceof Query.Explain explain) {
-            read.setExplain(V1.Explain.newBuilder()
-                    .setUser(explain.user())
-                    .setRight(AccessCodec.encode(explain.right()))
-                    .setNamespace(explain.namespace())
-                    .setPath(explain.path().toString())
-                    .setBelow(explain.below()));
-        } else {
-            throw new AssertionError(query);
+        switch (query) {
+            case Query.Get get ->
+                read.setGet(V1.Get.newBuilder()
+                        .setNamespace(get.namespace())
+                        .setPath(get.path().toString()));
+            case Query.Closest closest ->
+                read.setClosest(V1.Closest.newBuilder()
+                        .setNamespace(closest.namespace())
+                        .setPath(closest.path().toString()));
+            case Query.List list ->
+                read.setList(V1.List.newBuilder()
+                        .setNamespace(list.namespace())
+                        .setPath(list.path().toString())
+                        .setRecursive(list.recursive())
+                        .setValues(list.values())
+                        .setAfter(list.after().toString())
+                        .setLimit(list.limit())
+                        .setView(list.view()));
+            case Query.Namespaces _ -> read.setListNamespaces(V1.ListNamespaces.getDefaultInstance());
+            case Query.Settings _ -> read.setListSettings(V1.ListSettings.getDefaultInstance());
+            case Query.Locks locks ->
+                read.setListLocks(V1.ListLocks.newBuilder()
+                        .setNamespace(locks.namespace())
+                        .setPath(locks.path().toString())
+                        .setScope(CommonCodec.encode(locks.scope()))
+                        .setLimit(locks.limit()));
+            case Query.Pool pool ->
+                read.setDescribePool(V1.DescribePool.newBuilder()
+                        .setNamespace(pool.namespace())
+                        .setPath(pool.path().toString())
+                        .setLimit(pool.limit()));
+            case Query.Sessions sessions ->
+                read.setListSessions(
+                        V1.ListSessions.newBuilder().setAfter(sessions.after()).setLimit(sessions.limit()));
+            case Query.Pools pools -> {
+                AbsolutePath after = pools.after();
+                read.setListPools(V1.ListPools.newBuilder()
+                        .setNamespace(pools.namespace())
+                        .setAfter(after == null ? "" : after.toString())
+                        .setLimit(pools.limit()));
+            }
+            case Query.SessionTrace trace ->
+                read.setTraceSession(V1.TraceSession.newBuilder()
+                        .setSession(trace.session())
+                        .setAfter(trace.after())
+                        .setLimit(trace.limit()));
+            case Query.PrunePolicies policies -> {
+                AbsolutePath after = policies.after();
+                read.setListPrunePolicies(V1.ListPrunePolicies.newBuilder()
+                        .setNamespace(policies.namespace())
+                        .setAfter(after == null ? "" : after.toString())
+                        .setLimit(policies.limit()));
+            }
+            case Query.KeysWithoutPath keys ->
+                read.setListKeysWithoutPath(V1.ListKeysWithoutPath.newBuilder()
+                        .setNamespace(keys.namespace())
+                        .setAfter(ByteString.copyFrom(keys.after().array())));
+            case Query.Waits waits -> read.setListWaits(WaitsCodec.encode(waits));
+            case Query.WhoAmI _ -> read.setWhoAmI(V1.WhoAmI.getDefaultInstance());
+            case Query.Users users ->
+                read.setListUsers(
+                        V1.ListUsers.newBuilder().setAfter(users.after()).setLimit(users.limit()));
+            case Query.Roles roles ->
+                read.setListRoles(
+                        V1.ListRoles.newBuilder().setAfter(roles.after()).setLimit(roles.limit()));
+            case Query.Explain explain ->
+                read.setExplain(V1.Explain.newBuilder()
+                        .setUser(explain.user())
+                        .setRight(AccessCodec.encode(explain.right()))
+                        .setNamespace(explain.namespace())
+                        .setPath(explain.path().toString())
+                        .setBelow(explain.below()));
         }
     }
 

@@ -37,100 +37,80 @@ public final class RequestCodec {
                 .setOwner(request.owner());
         request.ended().forEach(message::addEnded); // addAllEnded is slow even for an empty list
         Command command = request.command();
-        if (command instanceof LeaseCommand lease) {
-            put(message, lease);
-        } else if (command instanceof ElementCommand element) {
-            put(message, element);
-        } else if (command instanceof Transaction transaction) {
-            message.setTransact(TransactionCodec.encode(transaction));
-        } else if (command instanceof SessionCommand session) {
-            put(message, session);
-        } else if (command instanceof NamespaceCommand namespace) {
-            put(message, namespace);
-        } else if (command instanceof AdminCommand admin) {
-            put(message, admin);
-        } else if (command instanceof ClusterCommand cluster) {
-            put(message, cluster);
-        } else if (command instanceof PoolCommand pool) {
-            put(message, pool);
-        } else if (command instanceof PruneCommand prune) {
-            put(message, prune);
-        } else if (command instanceof AccessCommand access) {
-            AccessCodec.put(message, access);
-        } else if (command instanceof KeyCommand key) {
-            message.setKeyCommand(KeyCodec.encode(key));
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case LeaseCommand lease -> put(message, lease);
+            case ElementCommand element -> put(message, element);
+            case Transaction transaction -> message.setTransact(TransactionCodec.encode(transaction));
+            case SessionCommand session -> put(message, session);
+            case NamespaceCommand namespace -> put(message, namespace);
+            case AdminCommand admin -> put(message, admin);
+            case ClusterCommand cluster -> put(message, cluster);
+            case PoolCommand pool -> put(message, pool);
+            case PruneCommand prune -> put(message, prune);
+            case AccessCommand access -> AccessCodec.put(message, access);
+            case KeyCommand key -> message.setKeyCommand(KeyCodec.encode(key));
         }
         return message.build().toByteString();
     }
 
     private static void put(V1.Request.Builder message, LeaseCommand command) {
-        if (command instanceof LeaseCommand.Acquire acquire) {
-            V1.Acquire.Builder body = V1.Acquire.newBuilder()
-                    .setNamespace(acquire.namespace())
-                    .setTtl(acquire.ttlMillis())
-                    .setWait(acquire.waitMillis())
-                    .setLabel(acquire.label())
-                    .setCached(acquire.cached())
-                    .setCopyOf(acquire.copyOf());
-            acquire.targets().forEach(target -> body.addTargets(CommonCodec.encode(target)));
-            message.setAcquire(body);
-        } else if (command instanceof LeaseCommand.Renew renew) {
-            message.setRenew(V1.Renew.newBuilder().setLease(renew.lease()).setTtl(renew.ttlMillis()));
-        } else if (command instanceof LeaseCommand.Adopt adopt) {
-            message.setAdopt(V1.Adopt.newBuilder().setLease(adopt.lease()));
-        } else if (command instanceof LeaseCommand.Release release) {
-            message.setRelease(V1.Release.newBuilder().setLease(release.lease()));
-        } else if (command instanceof LeaseCommand.Cancel cancel) {
-            message.setCancel(V1.Cancel.newBuilder().setRequest(cancel.request()));
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case LeaseCommand.Acquire acquire -> {
+                V1.Acquire.Builder body = V1.Acquire.newBuilder()
+                        .setNamespace(acquire.namespace())
+                        .setTtl(acquire.ttlMillis())
+                        .setWait(acquire.waitMillis())
+                        .setLabel(acquire.label())
+                        .setCached(acquire.cached())
+                        .setCopyOf(acquire.copyOf());
+                acquire.targets().forEach(target -> body.addTargets(CommonCodec.encode(target)));
+                message.setAcquire(body);
+            }
+            case LeaseCommand.Renew renew ->
+                message.setRenew(V1.Renew.newBuilder().setLease(renew.lease()).setTtl(renew.ttlMillis()));
+            case LeaseCommand.Adopt adopt ->
+                message.setAdopt(V1.Adopt.newBuilder().setLease(adopt.lease()));
+            case LeaseCommand.Release release ->
+                message.setRelease(V1.Release.newBuilder().setLease(release.lease()));
+            case LeaseCommand.Cancel cancel ->
+                message.setCancel(V1.Cancel.newBuilder().setRequest(cancel.request()));
         }
     }
 
     private static void put(V1.Request.Builder message, ElementCommand command) {
-        if (command instanceof ElementCommand.Register register) {
-            message.setRegister(ElementCodec.encode(register));
-        } else if (command instanceof ElementCommand.PutKey put) {
-            message.setPutKey(ElementCodec.encode(put));
-        } else if (command instanceof ElementCommand.RegisterUnique unique) {
-            message.setRegisterUnique(ElementCodec.encode(unique));
-        } else if (command instanceof ElementCommand.Put put) {
-            message.setPut(ElementCodec.encode(put));
-        } else if (command instanceof ElementCommand.Delete delete) {
-            message.setDelete(ElementCodec.encode(delete));
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case ElementCommand.Register register -> message.setRegister(ElementCodec.encode(register));
+            case ElementCommand.PutKey put -> message.setPutKey(ElementCodec.encode(put));
+            case ElementCommand.RegisterUnique unique -> message.setRegisterUnique(ElementCodec.encode(unique));
+            case ElementCommand.Put put -> message.setPut(ElementCodec.encode(put));
+            case ElementCommand.Delete delete -> message.setDelete(ElementCodec.encode(delete));
         }
     }
 
     private static void put(V1.Request.Builder message, SessionCommand command) {
-        if (command instanceof SessionCommand.Open open) {
-            message.setOpenSession(V1.OpenSession.newBuilder()
-                    .setSecret(CommonCodec.encode(open.secret()))
-                    .setTtl(open.ttlMillis())
-                    .setName(open.name())
-                    .setUser(open.user()));
-        } else if (command instanceof SessionCommand.Reclaim reclaim) {
-            V1.ReclaimSession.Builder body = V1.ReclaimSession.newBuilder()
-                    .setSecret(CommonCodec.encode(reclaim.secret()))
-                    .setSession(reclaim.session())
-                    .setEpoch(reclaim.epoch())
-                    .setTtl(reclaim.ttlMillis())
-                    .setName(reclaim.name())
-                    .setMark(reclaim.mark())
-                    .addAllOutstanding(reclaim.outstanding())
-                    .setMore(reclaim.more())
-                    .setUser(reclaim.user());
-            reclaim.held().forEach(held -> body.addHeld(encode(held)));
-            message.setReclaimSession(body);
-        } else if (command instanceof SessionCommand.Heartbeat) {
-            message.setHeartbeat(V1.Heartbeat.getDefaultInstance());
-        } else if (command instanceof SessionCommand.Close) {
-            message.setCloseSession(V1.CloseSession.getDefaultInstance());
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case SessionCommand.Open open ->
+                message.setOpenSession(V1.OpenSession.newBuilder()
+                        .setSecret(CommonCodec.encode(open.secret()))
+                        .setTtl(open.ttlMillis())
+                        .setName(open.name())
+                        .setUser(open.user()));
+            case SessionCommand.Reclaim reclaim -> {
+                V1.ReclaimSession.Builder body = V1.ReclaimSession.newBuilder()
+                        .setSecret(CommonCodec.encode(reclaim.secret()))
+                        .setSession(reclaim.session())
+                        .setEpoch(reclaim.epoch())
+                        .setTtl(reclaim.ttlMillis())
+                        .setName(reclaim.name())
+                        .setMark(reclaim.mark())
+                        .addAllOutstanding(reclaim.outstanding())
+                        .setMore(reclaim.more())
+                        .setUser(reclaim.user());
+                reclaim.held().forEach(held -> body.addHeld(encode(held)));
+                message.setReclaimSession(body);
+            }
+            case SessionCommand.Heartbeat _ -> message.setHeartbeat(V1.Heartbeat.getDefaultInstance());
+            case SessionCommand.Close _ -> message.setCloseSession(V1.CloseSession.getDefaultInstance());
         }
     }
 
@@ -156,128 +136,123 @@ public final class RequestCodec {
     }
 
     private static void put(V1.Request.Builder message, NamespaceCommand command) {
-        if (command instanceof NamespaceCommand.Create create) {
-            message.setCreateNamespace(V1.CreateNamespace.newBuilder().setNamespace(create.namespace()));
-        } else if (command instanceof NamespaceCommand.CreateForKeys create) {
-            message.setCreateKeyNamespace(V1.CreateNamespace.newBuilder().setNamespace(create.namespace()));
-        } else if (command instanceof NamespaceCommand.Drop drop) {
-            message.setDropNamespace(V1.DropNamespace.newBuilder().setNamespace(drop.namespace()));
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case NamespaceCommand.Create create ->
+                message.setCreateNamespace(V1.CreateNamespace.newBuilder().setNamespace(create.namespace()));
+            case NamespaceCommand.CreateForKeys create ->
+                message.setCreateKeyNamespace(V1.CreateNamespace.newBuilder().setNamespace(create.namespace()));
+            case NamespaceCommand.Drop drop ->
+                message.setDropNamespace(V1.DropNamespace.newBuilder().setNamespace(drop.namespace()));
         }
     }
 
     private static void put(V1.Request.Builder message, AdminCommand command) {
-        if (command instanceof AdminCommand.Revoke revoke) {
-            message.setAdminRevoke(V1.AdminRevoke.newBuilder()
-                    .setSession(revoke.lease().session())
-                    .setSequence(revoke.lease().sequence())
-                    .setOnlyWaiting(revoke.onlyWaiting()));
-        } else if (command instanceof AdminCommand.EndSession end) {
-            message.setAdminEndSession(V1.AdminEndSession.newBuilder().setSession(end.session()));
-        } else if (command instanceof AdminCommand.DropNamespace drop) {
-            message.setAdminDropNamespace(V1.AdminDropNamespace.newBuilder().setNamespace(drop.namespace()));
-        } else if (command instanceof AdminCommand.ChangeSettings change) {
-            V1.AdminChangeSettings.Builder body = V1.AdminChangeSettings.newBuilder();
-            change.settings()
-                    .forEach(setting -> body.addSettings(
-                            V1.Setting.newBuilder().setName(setting.name()).setValue(setting.value())));
-            message.setAdminChangeSettings(body);
-        } else if (command instanceof AdminCommand.SwitchDeadlockBreak change) {
-            message.setAdminSwitchDeadlockBreak(V1.AdminSwitchDeadlockBreak.newBuilder()
-                    .setNamespace(change.namespace())
-                    .setOn(change.on()));
-        } else if (command instanceof AdminCommand.EndRecovery) {
-            message.setAdminEndRecovery(V1.AdminEndRecovery.getDefaultInstance());
-        } else if (command instanceof AdminCommand.RaiseLevel raise) {
-            message.setAdminRaiseLevel(V1.AdminRaiseLevel.newBuilder().setLevel(raise.level()));
-        } else if (command instanceof AdminCommand.RaiseEpoch raise) {
-            message.setAdminRaiseEpoch(V1.AdminRaiseEpoch.newBuilder().setEpoch(raise.epoch()));
-        } else if (command instanceof AdminCommand.ChangeMembers change) {
-            message.setAdminChangeMembers(V1.AdminChangeMembers.newBuilder()
-                    .setAction(encode(change.action()))
-                    .setMember(change.member())
-                    .setOther(change.other()));
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case AdminCommand.Revoke revoke ->
+                message.setAdminRevoke(V1.AdminRevoke.newBuilder()
+                        .setSession(revoke.lease().session())
+                        .setSequence(revoke.lease().sequence())
+                        .setOnlyWaiting(revoke.onlyWaiting()));
+            case AdminCommand.EndSession end ->
+                message.setAdminEndSession(V1.AdminEndSession.newBuilder().setSession(end.session()));
+            case AdminCommand.DropNamespace drop ->
+                message.setAdminDropNamespace(V1.AdminDropNamespace.newBuilder().setNamespace(drop.namespace()));
+            case AdminCommand.ChangeSettings change -> {
+                V1.AdminChangeSettings.Builder body = V1.AdminChangeSettings.newBuilder();
+                change.settings()
+                        .forEach(setting -> body.addSettings(
+                                V1.Setting.newBuilder().setName(setting.name()).setValue(setting.value())));
+                message.setAdminChangeSettings(body);
+            }
+            case AdminCommand.SwitchDeadlockBreak change ->
+                message.setAdminSwitchDeadlockBreak(V1.AdminSwitchDeadlockBreak.newBuilder()
+                        .setNamespace(change.namespace())
+                        .setOn(change.on()));
+            case AdminCommand.EndRecovery _ -> message.setAdminEndRecovery(V1.AdminEndRecovery.getDefaultInstance());
+            case AdminCommand.RaiseLevel raise ->
+                message.setAdminRaiseLevel(V1.AdminRaiseLevel.newBuilder().setLevel(raise.level()));
+            case AdminCommand.RaiseEpoch raise ->
+                message.setAdminRaiseEpoch(V1.AdminRaiseEpoch.newBuilder().setEpoch(raise.epoch()));
+            case AdminCommand.ChangeMembers change ->
+                message.setAdminChangeMembers(V1.AdminChangeMembers.newBuilder()
+                        .setAction(encode(change.action()))
+                        .setMember(change.member())
+                        .setOther(change.other()));
         }
     }
 
     private static void put(V1.Request.Builder message, ClusterCommand command) {
-        if (command instanceof ClusterCommand.Epoch epoch) {
-            message.setClusterEpoch(V1.ClusterEpoch.newBuilder()
-                    .setTerm(epoch.term())
-                    .setLongestTtl(epoch.longestTtlMillis())
-                    .setFirstRevision(epoch.firstRevision()));
-        } else if (command instanceof ClusterCommand.Rejoined rejoined) {
-            message.setClusterRejoined(V1.ClusterRejoined.newBuilder()
-                    .setVoter(rejoined.voter())
-                    .setIncarnation(rejoined.incarnation())
-                    .setTerm(rejoined.term()));
-        } else if (command instanceof ClusterCommand.SettleTtl settle) {
-            message.setClusterSettleTtl(V1.ClusterSettleTtl.newBuilder().setRevision(settle.revision()));
-        } else if (command instanceof ClusterCommand.ResolveWaits resolve) {
-            V1.ClusterResolveWaits.Builder waits =
-                    V1.ClusterResolveWaits.newBuilder().addAllOvertakers(resolve.overtakers());
-            for (ClusterCommand.ResolveWaits.Cycle cycle : resolve.deadlocks()) {
-                waits.addDeadlocks(V1.ClusterResolveWaits.Cycle.newBuilder()
-                        .setSize(cycle.size())
-                        .addAllRequests(cycle.requests()));
+        switch (command) {
+            case ClusterCommand.Epoch epoch ->
+                message.setClusterEpoch(V1.ClusterEpoch.newBuilder()
+                        .setTerm(epoch.term())
+                        .setLongestTtl(epoch.longestTtlMillis())
+                        .setFirstRevision(epoch.firstRevision()));
+            case ClusterCommand.Rejoined rejoined ->
+                message.setClusterRejoined(V1.ClusterRejoined.newBuilder()
+                        .setVoter(rejoined.voter())
+                        .setIncarnation(rejoined.incarnation())
+                        .setTerm(rejoined.term()));
+            case ClusterCommand.SettleTtl settle ->
+                message.setClusterSettleTtl(V1.ClusterSettleTtl.newBuilder().setRevision(settle.revision()));
+            case ClusterCommand.ResolveWaits resolve -> {
+                V1.ClusterResolveWaits.Builder waits =
+                        V1.ClusterResolveWaits.newBuilder().addAllOvertakers(resolve.overtakers());
+                for (ClusterCommand.ResolveWaits.Cycle cycle : resolve.deadlocks()) {
+                    waits.addDeadlocks(V1.ClusterResolveWaits.Cycle.newBuilder()
+                            .setSize(cycle.size())
+                            .addAllRequests(cycle.requests()));
+                }
+                message.setClusterResolveWaits(waits);
             }
-            message.setClusterResolveWaits(waits);
-        } else if (command instanceof ClusterCommand.Identify identify) {
-            message.setClusterIdentify(V1.ClusterIdentify.newBuilder().setId(identify.id()));
-        } else if (command instanceof ClusterCommand.BeginAccess begin) {
-            message.setClusterBeginAccess(AccessCodec.encode(begin));
-        } else {
-            throw new AssertionError(command);
+            case ClusterCommand.Identify identify ->
+                message.setClusterIdentify(V1.ClusterIdentify.newBuilder().setId(identify.id()));
+            case ClusterCommand.BeginAccess begin -> message.setClusterBeginAccess(AccessCodec.encode(begin));
         }
     }
 
     private static void put(V1.Request.Builder message, PoolCommand command) {
-        if (command instanceof PoolCommand.Create create) {
-            message.setCreatePool(V1.CreatePool.newBuilder()
-                    .setNamespace(create.namespace())
-                    .setPath(create.path().toString())
-                    .setSize(create.size())
-                    .setPrefix(create.prefix())
-                    .setPurge(create.purge())
-                    .setLease(create.lease()));
-        } else if (command instanceof PoolCommand.Resize resize) {
-            message.setResizePool(V1.ResizePool.newBuilder()
-                    .setNamespace(resize.namespace())
-                    .setPath(resize.path().toString())
-                    .setSize(resize.size())
-                    .setLease(resize.lease()));
-        } else if (command instanceof PoolCommand.Remove remove) {
-            message.setRemovePool(V1.RemovePool.newBuilder()
-                    .setNamespace(remove.namespace())
-                    .setPath(remove.path().toString())
-                    .setLease(remove.lease()));
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case PoolCommand.Create create ->
+                message.setCreatePool(V1.CreatePool.newBuilder()
+                        .setNamespace(create.namespace())
+                        .setPath(create.path().toString())
+                        .setSize(create.size())
+                        .setPrefix(create.prefix())
+                        .setPurge(create.purge())
+                        .setLease(create.lease()));
+            case PoolCommand.Resize resize ->
+                message.setResizePool(V1.ResizePool.newBuilder()
+                        .setNamespace(resize.namespace())
+                        .setPath(resize.path().toString())
+                        .setSize(resize.size())
+                        .setLease(resize.lease()));
+            case PoolCommand.Remove remove ->
+                message.setRemovePool(V1.RemovePool.newBuilder()
+                        .setNamespace(remove.namespace())
+                        .setPath(remove.path().toString())
+                        .setLease(remove.lease()));
         }
     }
 
     private static void put(V1.Request.Builder message, PruneCommand command) {
-        if (command instanceof PruneCommand.SetPolicy set) {
-            message.setSetPrunePolicy(V1.SetPrunePolicy.newBuilder()
-                    .setNamespace(set.namespace())
-                    .setPath(set.path().toString())
-                    .setIdleAfter(set.idleAfterMillis())
-                    .setRetainValues(set.retainValues())
-                    .setLease(set.lease()));
-        } else if (command instanceof PruneCommand.RemovePolicy remove) {
-            message.setRemovePrunePolicy(V1.RemovePrunePolicy.newBuilder()
-                    .setNamespace(remove.namespace())
-                    .setPath(remove.path().toString())
-                    .setLease(remove.lease()));
-        } else if (command instanceof PruneCommand.Touch touch) {
-            message.setTouch(V1.Touch.newBuilder()
-                    .setNamespace(touch.namespace())
-                    .setPath(touch.path().toString()));
-        } else {
-            throw new AssertionError(command);
+        switch (command) {
+            case PruneCommand.SetPolicy set ->
+                message.setSetPrunePolicy(V1.SetPrunePolicy.newBuilder()
+                        .setNamespace(set.namespace())
+                        .setPath(set.path().toString())
+                        .setIdleAfter(set.idleAfterMillis())
+                        .setRetainValues(set.retainValues())
+                        .setLease(set.lease()));
+            case PruneCommand.RemovePolicy remove ->
+                message.setRemovePrunePolicy(V1.RemovePrunePolicy.newBuilder()
+                        .setNamespace(remove.namespace())
+                        .setPath(remove.path().toString())
+                        .setLease(remove.lease()));
+            case PruneCommand.Touch touch ->
+                message.setTouch(V1.Touch.newBuilder()
+                        .setNamespace(touch.namespace())
+                        .setPath(touch.path().toString()));
         }
     }
 

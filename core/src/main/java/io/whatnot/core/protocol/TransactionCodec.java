@@ -24,24 +24,17 @@ final class TransactionCodec {
 
     private static V1.Compare.Builder encode(Compare compare) {
         V1.Compare.Builder message = V1.Compare.newBuilder();
-        if (compare instanceof Compare.ValueIs is) {
-            return message.setPath(is.path().toString()).setValue(CommonCodec.encode(is.value()));
-        }
-        if (compare instanceof Compare.VersionIs is) {
-            return message.setPath(is.path().toString()).setVersion(is.version());
-        }
-        if (compare instanceof Compare.ModRevisionIs is) {
-            return message.setPath(is.path().toString()).setModRevision(is.modRevision());
-        }
-        if (compare instanceof Compare.Registered is) {
-            return message.setPath(is.path().toString()).setRegistered(is.registered());
-        }
-        if (compare instanceof Compare.Held held) {
-            return message.setHeld(V1.LeaseName.newBuilder()
-                    .setSession(held.lease().session())
-                    .setSequence(held.lease().sequence()));
-        }
-        throw new AssertionError(compare);
+        return switch (compare) {
+            case Compare.ValueIs is -> message.setPath(is.path().toString()).setValue(CommonCodec.encode(is.value()));
+            case Compare.VersionIs is -> message.setPath(is.path().toString()).setVersion(is.version());
+            case Compare.ModRevisionIs is ->
+                message.setPath(is.path().toString()).setModRevision(is.modRevision());
+            case Compare.Registered is -> message.setPath(is.path().toString()).setRegistered(is.registered());
+            case Compare.Held held ->
+                message.setHeld(V1.LeaseName.newBuilder()
+                        .setSession(held.lease().session())
+                        .setSequence(held.lease().sequence()));
+        };
     }
 
     private static V1.Operation.Builder encode(Operation operation) {
@@ -50,19 +43,17 @@ final class TransactionCodec {
             return message.setGet(V1.Get.newBuilder().setPath(get.path().toString()));
         }
         ElementCommand command = ((Operation.Change) operation).command();
-        if (command instanceof ElementCommand.Register register) {
-            return message.setRegister(ElementCodec.encode(register).clearNamespace());
-        }
-        if (command instanceof ElementCommand.RegisterUnique unique) {
-            return message.setRegisterUnique(ElementCodec.encode(unique).clearNamespace());
-        }
-        if (command instanceof ElementCommand.Put put) {
-            return message.setPut(ElementCodec.encode(put).clearNamespace());
-        }
-        if (command instanceof ElementCommand.Delete delete) {
-            return message.setDelete(ElementCodec.encode(delete).clearNamespace());
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case ElementCommand.Register register ->
+                message.setRegister(ElementCodec.encode(register).clearNamespace());
+            case ElementCommand.RegisterUnique unique ->
+                message.setRegisterUnique(ElementCodec.encode(unique).clearNamespace());
+            case ElementCommand.Put put ->
+                message.setPut(ElementCodec.encode(put).clearNamespace());
+            case ElementCommand.Delete delete ->
+                message.setDelete(ElementCodec.encode(delete).clearNamespace());
+            case ElementCommand.PutKey _ -> throw new AssertionError(command);
+        };
     }
 
     static Transaction decode(V1.Transact message) {

@@ -229,7 +229,7 @@ public final class Step {
         output.work++;
         eventBytes += KeyRevision.bytes(change);
         List<KeyRevision> all = output.keyRevisions;
-        KeyRevision last = all.isEmpty() ? null : all.get(all.size() - 1);
+        KeyRevision last = all.isEmpty() ? null : all.getLast();
         if (last == null || last.revision() != change.revision()) { // a step changes the keys of one namespace
             List<KeyChange> changes = new ArrayList<>(1);
             changes.add(change);

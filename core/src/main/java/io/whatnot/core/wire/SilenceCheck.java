@@ -169,7 +169,7 @@ final class SilenceCheck {
         Probe.send(spare, CallOptions.DEFAULT, outcome -> {
             if (outcome == Probe.Outcome.ANSWERED && decided.compareAndSet(false, true)) {
                 // If the spare was slow, the node is slow or has just resumed. The old connection gets more time.
-                long millis = Math.max(ANSWER_MILLIS, Math.min(millisSince(startNanos), SLOW_ANSWER_MILLIS));
+                long millis = Math.clamp(millisSince(startNanos), ANSWER_MILLIS, SLOW_ANSWER_MILLIS);
                 scheduler.schedule(millis, () -> decide(suspected, spare));
             }
         });

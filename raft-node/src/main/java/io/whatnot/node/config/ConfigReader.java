@@ -45,7 +45,7 @@ public final class ConfigReader {
     public static List<String> joinValues(List<String> arguments, Set<String> switches) {
         List<String> joined = new ArrayList<>();
         for (String argument : arguments) {
-            String last = joined.isEmpty() ? "" : joined.get(joined.size() - 1);
+            String last = joined.isEmpty() ? "" : joined.getLast();
             if (last.startsWith("--")
                     && !last.contains("=")
                     && !switches.contains(last)

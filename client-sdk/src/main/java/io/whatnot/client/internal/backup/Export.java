@@ -80,7 +80,7 @@ public final class Export {
                 lines.flush();
                 return count;
             }
-            page = page(page.elements().get(page.elements().size() - 1).path(), page.view());
+            page = page(page.elements().getLast().path(), page.view());
         }
     }
 

@@ -38,7 +38,7 @@ public interface Source {
         List<T> all = new ArrayList<>();
         P page;
         do {
-            page = read(after.apply(all.isEmpty() ? null : all.get(all.size() - 1)), type);
+            page = read(after.apply(all.isEmpty() ? null : all.getLast()), type);
             all.addAll(items.apply(page));
         } while (hasMore.test(page));
         return all;

@@ -330,7 +330,7 @@ public final class RequestSender {
 
     private long pauseMillis(PendingCall call, Refused refused) {
         if (refused.detail() instanceof Detail.RetryAfter retryAfter) {
-            long millis = Math.max(1, Math.min(retryAfter.millis(), RETRY_AFTER_MILLIS_MAX));
+            long millis = Math.clamp(retryAfter.millis(), 1, RETRY_AFTER_MILLIS_MAX);
             // Add jitter, so that calls with the same delay are not all retried at once.
             return millis + context.random().nextLong(millis / 4 + 1);
         }

@@ -149,7 +149,7 @@ public final class DatabaseTransaction {
     /** The wait of a request that names none. */
     Duration defaultWait() {
         long millis = SpringTransactions.millisLeft().orElse(WAIT.toMillis());
-        return Duration.ofMillis(Math.max(1, Math.min(millis, LeaseCommand.TTL_MILLIS_MAX)));
+        return Duration.ofMillis(Math.clamp(millis, 1, LeaseCommand.TTL_MILLIS_MAX));
     }
 
     /** Explains the end of a default wait. Returns any other failure as it is. */

@@ -45,7 +45,7 @@ final class WaitTime {
 
     /** Returns the wait time-out for the next request. It is zero only if the caller asked for that. */
     Duration next() {
-        return nanos == 0 ? Duration.ZERO : Duration.ofNanos(Math.max(1, Math.min(leftNanos(), REQUEST_NANOS_MAX)));
+        return nanos == 0 ? Duration.ZERO : Duration.ofNanos(Math.clamp(leftNanos(), 1, REQUEST_NANOS_MAX));
     }
 
     private long leftNanos() {

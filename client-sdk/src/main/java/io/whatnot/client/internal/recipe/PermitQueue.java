@@ -261,7 +261,7 @@ final class PermitQueue {
     private Attempt poll(LeaseContext lease) throws InterruptedException {
         CountDownLatch over = new CountDownLatch(1);
         CompletableFuture.anyOf(lease.lost(), deserted).thenRun(over::countDown);
-        long pauseMillis = Math.max(10, Math.min(1_000, permits.period().toMillis() / 50));
+        long pauseMillis = Math.clamp(permits.period().toMillis() / 50, 10, 1_000);
         while (ask(Put.with().lease(lease)) == Attempt.MUST_WAIT && !over.await(pauseMillis, TimeUnit.MILLISECONDS)) {
             if (lease.remaining().compareTo(TURN.dividedBy(2)) < 0) {
                 lease.renew();

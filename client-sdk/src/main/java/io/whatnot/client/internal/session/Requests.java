@@ -105,7 +105,7 @@ public final class Requests {
         List<T> all = new ArrayList<>();
         P page;
         do {
-            page = Errors.await(read(after.apply(all.isEmpty() ? null : all.get(all.size() - 1)), consistency, type));
+            page = Errors.await(read(after.apply(all.isEmpty() ? null : all.getLast()), consistency, type));
             all.addAll(items.apply(page));
         } while (hasMore.test(page));
         return all;

@@ -94,7 +94,7 @@ public final class TimeBound {
         if (pairs.isEmpty()) {
             throw new IllegalStateException("no pair is known");
         }
-        return pairs.get(pairs.size() - 1).sentNanos; // nothing is proven
+        return pairs.getLast().sentNanos; // nothing is proven
     }
 
     /** Converts a cluster duration to local nanoseconds, assuming that the local clock runs at its slowest. */

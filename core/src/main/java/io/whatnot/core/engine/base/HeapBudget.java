@@ -24,7 +24,7 @@ public record HeapBudget(long heapBytes) {
 
     /** The log bytes between snapshots. A larger heap holds a larger state, whose snapshots cost more. */
     public long snapshotBytes() {
-        return Math.max(SNAPSHOT_BYTES_MIN, Math.min(SNAPSHOT_BYTES_MAX, heapBytes / 32));
+        return Math.clamp(heapBytes / 32, SNAPSHOT_BYTES_MIN, SNAPSHOT_BYTES_MAX);
     }
 
     /**

@@ -120,7 +120,7 @@ public final class CacheHub {
      */
     public void call(V1.CacheCall call, Answer.Sink sink) {
         long session = call.getSession();
-        long waitMillis = Math.max(0, Math.min(call.getWait(), Polls.WAIT_MILLIS_MAX));
+        long waitMillis = Math.clamp(call.getWait(), 0, Polls.WAIT_MILLIS_MAX);
         Consumer<Result> outcome = result -> answers.add(sink, Answers.of(result));
         Runnable handle = switch (call.getKindCase()) {
             case POLL ->

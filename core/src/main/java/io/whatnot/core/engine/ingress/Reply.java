@@ -80,16 +80,11 @@ sealed interface Reply {
                 .setRevision(state.revision())
                 .setRecoveryLeftMillis(RecoveryProgress.leftMillis(state, state.timeMillis()));
         for (Reply reply : replies) {
-            if (reply instanceof OfAnswer answer) {
-                frame.addAnswers(answer.encode());
-            } else if (reply instanceof Encoded encoded) {
-                frame.addAnswers(encoded.answer);
-            } else if (reply instanceof OfPush push) {
-                frame.addPushes(push.encode());
-            } else if (reply instanceof OfLeader news) {
-                frame.setLeader(news.leader);
-            } else {
-                throw new AssertionError(reply);
+            switch (reply) {
+                case OfAnswer answer -> frame.addAnswers(answer.encode());
+                case Encoded encoded -> frame.addAnswers(encoded.answer);
+                case OfPush push -> frame.addPushes(push.encode());
+                case OfLeader news -> frame.setLeader(news.leader);
             }
         }
         return frame.build();

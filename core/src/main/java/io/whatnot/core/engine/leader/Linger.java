@@ -65,8 +65,7 @@ final class Linger {
             balanceNanos += timeoutNanos() / ENTRIES_UNTIL_RETRY;
         } else if (answered + queued <= REQUESTS_MAX) {
             expected = answered + queued;
-            timeoutMillis =
-                    Math.max(WAIT_MILLIS_MIN, Math.min(TimeUnit.NANOSECONDS.toMillis(entryNanos), WAIT_MILLIS_MAX));
+            timeoutMillis = Math.clamp(TimeUnit.NANOSECONDS.toMillis(entryNanos), WAIT_MILLIS_MIN, WAIT_MILLIS_MAX);
             lastEntryNanos = Math.min(entryNanos, timeoutNanos());
             answeredAtNanos = scheduler.nanoTime();
         }

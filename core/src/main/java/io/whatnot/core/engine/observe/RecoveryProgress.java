@@ -49,7 +49,7 @@ public final class RecoveryProgress {
             return state.nextDeadlineMillis();
         }
         long step = leftMillis(state, state.timeMillis()) / TICKS_IN_TIME_LEFT;
-        long tick = state.timeMillis() + Math.min(Math.max(step, TICK_MILLIS_MIN), REMINDER_MILLIS);
+        long tick = state.timeMillis() + Math.clamp(step, TICK_MILLIS_MIN, REMINDER_MILLIS);
         return Math.min(tick, state.nextDeadlineMillis());
     }
 

@@ -52,7 +52,7 @@ final class TimeOfDay {
         }
         Stretch next = new Stretch(clusterMillis, clusterMillis, nowEpochMillis - clusterMillis, nowEpochMillis);
         while (!stretches.isEmpty() && next.offset - last().offset <= JITTER_MILLIS) {
-            Stretch before = stretches.remove(stretches.size() - 1);
+            Stretch before = stretches.removeLast();
             next = new Stretch(before.from, next.until, Math.min(before.offset, next.offset), before.firstSeen);
         }
         stretches.add(next);
@@ -67,7 +67,7 @@ final class TimeOfDay {
     }
 
     private Stretch last() {
-        return stretches.get(stretches.size() - 1);
+        return stretches.getLast();
     }
 
     private void mergeClosest() {

@@ -135,53 +135,48 @@ final class AccessCommands {
 
     private static @Nullable Refused change(Step step, AccessCommand command) {
         Access access = step.state.access;
-        if (command instanceof AccessCommand.AddPermission add) {
-            return addPermission(step.state, add);
-        }
-        if (command instanceof AccessCommand.RemovePermission remove) {
-            Role role = access.role(remove.role());
-            if (role == null) {
-                return noSuchRole(remove.role());
+        return switch (command) {
+            case AccessCommand.AddPermission add -> addPermission(step.state, add);
+            case AccessCommand.RemovePermission remove -> {
+                Role role = access.role(remove.role());
+                if (role == null) {
+                    yield noSuchRole(remove.role());
+                }
+                List<Permission> left = role.permissions().stream()
+                        .filter(permission -> !permission.equals(remove.permission()))
+                        .toList();
+                access.putRole(new Role(role.name(), left));
+                yield null;
             }
-            List<Permission> left = role.permissions().stream()
-                    .filter(permission -> !permission.equals(remove.permission()))
-                    .toList();
-            access.putRole(new Role(role.name(), left));
-            return null;
-        }
-        if (command instanceof AccessCommand.RemoveRole remove) {
-            if (access.role(remove.role()) == null) {
-                return noSuchRole(remove.role());
+            case AccessCommand.RemoveRole remove -> {
+                if (access.role(remove.role()) == null) {
+                    yield noSuchRole(remove.role());
+                }
+                access.removeRole(remove.role());
+                yield null;
             }
-            access.removeRole(remove.role());
-            return null;
-        }
-        if (command instanceof AccessCommand.GrantRole grant) {
-            return grant(step, grant);
-        }
-        if (command instanceof AccessCommand.RevokeRole revoke) {
-            Account account = access.account(revoke.user());
-            if (account == null) {
-                return noSuchUser(revoke.user());
+            case AccessCommand.GrantRole grant -> grant(step, grant);
+            case AccessCommand.RevokeRole revoke -> {
+                Account account = access.account(revoke.user());
+                if (account == null) {
+                    yield noSuchUser(revoke.user());
+                }
+                User user = account.user();
+                List<String> left = user.roles().stream()
+                        .filter(role -> !role.equals(revoke.role()))
+                        .toList();
+                access.putUser(new User(user.name(), left, user.password()), account.since());
+                yield null;
             }
-            User user = account.user();
-            List<String> left = user.roles().stream()
-                    .filter(role -> !role.equals(revoke.role()))
-                    .toList();
-            access.putUser(new User(user.name(), left, user.password()), account.since());
-            return null;
-        }
-        if (command instanceof AccessCommand.SetPassword set) {
-            return setPassword(step, set);
-        }
-        if (command instanceof AccessCommand.RemoveUser remove) {
-            if (access.account(remove.user()) == null) {
-                return noSuchUser(remove.user());
+            case AccessCommand.SetPassword set -> setPassword(step, set);
+            case AccessCommand.RemoveUser remove -> {
+                if (access.account(remove.user()) == null) {
+                    yield noSuchUser(remove.user());
+                }
+                access.removeUser(remove.user());
+                yield null;
             }
-            access.removeUser(remove.user());
-            return null;
-        }
-        throw new AssertionError(command);
+        };
     }
 
     private static @Nullable Refused addPermission(State state, AccessCommand.AddPermission add) {

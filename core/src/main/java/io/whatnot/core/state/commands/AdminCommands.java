@@ -75,35 +75,20 @@ final class AdminCommands {
     }
 
     static Result execute(Step step, Request request, AdminCommand command) {
-        if (command instanceof AdminCommand.Revoke revoke) {
-            return revoke(step, revoke);
-        }
-        if (command instanceof AdminCommand.EndSession end) {
-            return endSession(step, end);
-        }
-        if (command instanceof AdminCommand.DropNamespace drop) {
-            return AdminCommands.dropByForce(step, request, drop.namespace());
-        }
-        if (command instanceof AdminCommand.ChangeSettings change) {
-            return changeSettings(step, change);
-        }
-        if (command instanceof AdminCommand.SwitchDeadlockBreak change) {
-            return AdminCommands.switchDeadlockBreak(step, change);
-        }
-        if (command instanceof AdminCommand.RaiseLevel raise) {
-            return raiseLevel(step, raise);
-        }
-        if (command instanceof AdminCommand.EndRecovery) {
-            return endRecovery(step.state);
-        }
-        if (command instanceof AdminCommand.RaiseEpoch raise) {
-            return raiseEpoch(step.state, raise.epoch());
-        }
-        if (command instanceof AdminCommand.ChangeMembers change) {
-            return new Refused(
-                    ErrorCode.INVALID_ARGUMENT, change + " can't be a log entry; send it to the leader as a request");
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case AdminCommand.Revoke revoke -> revoke(step, revoke);
+            case AdminCommand.EndSession end -> endSession(step, end);
+            case AdminCommand.DropNamespace drop -> AdminCommands.dropByForce(step, request, drop.namespace());
+            case AdminCommand.ChangeSettings change -> changeSettings(step, change);
+            case AdminCommand.SwitchDeadlockBreak change -> AdminCommands.switchDeadlockBreak(step, change);
+            case AdminCommand.RaiseLevel raise -> raiseLevel(step, raise);
+            case AdminCommand.EndRecovery _ -> endRecovery(step.state);
+            case AdminCommand.RaiseEpoch raise -> raiseEpoch(step.state, raise.epoch());
+            case AdminCommand.ChangeMembers change ->
+                new Refused(
+                        ErrorCode.INVALID_ARGUMENT,
+                        change + " can't be a log entry; send it to the leader as a request");
+        };
     }
 
     private static Result revoke(Step step, AdminCommand.Revoke revoke) {

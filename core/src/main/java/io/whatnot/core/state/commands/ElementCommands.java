@@ -63,19 +63,13 @@ final class ElementCommands {
         if (refused != null) {
             return refused;
         }
-        if (command instanceof ElementCommand.Put put) {
-            return put(step, request, put);
-        }
-        if (command instanceof ElementCommand.Register register) {
-            return register(step, request, register);
-        }
-        if (command instanceof ElementCommand.RegisterUnique unique) {
-            return registerUnique(step, request, unique);
-        }
-        if (command instanceof ElementCommand.Delete delete) {
-            return delete(step, request, delete);
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case ElementCommand.Put put -> put(step, request, put);
+            case ElementCommand.Register register -> register(step, request, register);
+            case ElementCommand.RegisterUnique unique -> registerUnique(step, request, unique);
+            case ElementCommand.Delete delete -> delete(step, request, delete);
+            case ElementCommand.PutKey _ -> throw new AssertionError(command);
+        };
     }
 
     /** The target that a command changes, as far as it is known before execution. */

@@ -52,26 +52,24 @@ final class KeyCommands {
     }
 
     private static KeyResult execute(Step step, KeySpace space, KeyCommand command) {
-        if (command instanceof KeyCommand.Grant grant) {
-            return grant(step, space, grant);
-        }
-        if (command instanceof KeyCommand.KeepAlive keepAlive) {
-            KeyLease lease = space.lease(keepAlive.lease());
-            return lease == null
-                    ? new KeyResult.Alive(keepAlive.lease(), 0)
-                    : startTtl(step, space, lease.id(), lease.ttlSeconds());
-        }
-        if (command instanceof KeyCommand.Revoke revoke) {
-            if (space.lease(revoke.lease()) == null) {
-                return Problem.NO_SUCH_LEASE;
+        return switch (command) {
+            case KeyCommand.Grant grant -> grant(step, space, grant);
+            case KeyCommand.KeepAlive keepAlive -> {
+                KeyLease lease = space.lease(keepAlive.lease());
+                yield lease == null
+                        ? new KeyResult.Alive(keepAlive.lease(), 0)
+                        : startTtl(step, space, lease.id(), lease.ttlSeconds());
             }
-            KeyLeases.end(step, space.name(), revoke.lease());
-            return DONE;
-        }
-        if (command instanceof KeyCommand.Compact compact) {
-            return compact(step.state, space, compact.revision());
-        }
-        throw new AssertionError(command);
+            case KeyCommand.Revoke revoke -> {
+                if (space.lease(revoke.lease()) == null) {
+                    yield Problem.NO_SUCH_LEASE;
+                }
+                KeyLeases.end(step, space.name(), revoke.lease());
+                yield DONE;
+            }
+            case KeyCommand.Compact compact -> compact(step.state, space, compact.revision());
+            case KeyCommand.Create _, KeyCommand.Write _ -> throw new AssertionError(command);
+        };
     }
 
     private static KeyResult grant(Step step, KeySpace space, KeyCommand.Grant grant) {

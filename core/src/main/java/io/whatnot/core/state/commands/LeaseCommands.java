@@ -31,22 +31,13 @@ final class LeaseCommands {
     private LeaseCommands() {}
 
     static Result execute(Step step, Request request, LeaseCommand command) {
-        if (command instanceof LeaseCommand.Acquire acquire) {
-            return acquire(step, request, acquire);
-        }
-        if (command instanceof LeaseCommand.Renew renew) {
-            return renew(step, request, renew);
-        }
-        if (command instanceof LeaseCommand.Adopt adopt) {
-            return Recalls.adopt(step, request, adopt);
-        }
-        if (command instanceof LeaseCommand.Release release) {
-            return release(step, request, release);
-        }
-        if (command instanceof LeaseCommand.Cancel cancel) {
-            return cancel(step, request, cancel);
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case LeaseCommand.Acquire acquire -> acquire(step, request, acquire);
+            case LeaseCommand.Renew renew -> renew(step, request, renew);
+            case LeaseCommand.Adopt adopt -> Recalls.adopt(step, request, adopt);
+            case LeaseCommand.Release release -> release(step, request, release);
+            case LeaseCommand.Cancel cancel -> cancel(step, request, cancel);
+        };
     }
 
     private static Result acquire(Step step, Request request, LeaseCommand.Acquire acquire) {

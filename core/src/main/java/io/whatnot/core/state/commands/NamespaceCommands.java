@@ -29,16 +29,11 @@ final class NamespaceCommands {
         if (step.state.isRecovering()) {
             return step.state.recoveringRefusal();
         }
-        if (command instanceof NamespaceCommand.Create create) {
-            return create(step, create);
-        }
-        if (command instanceof NamespaceCommand.CreateForKeys create) {
-            return createForKeys(step, create.namespace());
-        }
-        if (command instanceof NamespaceCommand.Drop drop) {
-            return dropAsked(step, request, drop);
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case NamespaceCommand.Create create -> create(step, create);
+            case NamespaceCommand.CreateForKeys create -> createForKeys(step, create.namespace());
+            case NamespaceCommand.Drop drop -> dropAsked(step, request, drop);
+        };
     }
 
     private static Result create(Step step, NamespaceCommand.Create create) {

@@ -404,51 +404,24 @@ public final class NamespaceStateMachine {
                 return denied;
             }
         }
-        if (command instanceof KeyCommand key) {
-            return KeyCommands.execute(step, request, key);
-        }
-        if (command instanceof LeaseCommand lease) {
-            return LeaseCommands.execute(step, request, lease);
-        }
-        if (command instanceof ElementCommand element) {
-            return ElementCommands.execute(step, request, element);
-        }
-        if (command instanceof Transaction transaction) {
-            return TransactionCommands.execute(step, request, transaction);
-        }
-        if (command instanceof SessionCommand.Reclaim reclaim) {
-            return RecoveryCommands.reclaim(step, reclaim);
-        }
-        if (command instanceof SessionCommand session) {
-            return SessionCommands.execute(step, request, session);
-        }
-        if (command instanceof NamespaceCommand namespace) {
-            return NamespaceCommands.execute(step, request, namespace);
-        }
-        if (command instanceof PoolCommand pool) {
-            return PoolCommands.execute(step, request, pool);
-        }
-        if (command instanceof PruneCommand prune) {
-            return PruneCommands.execute(step, request, prune);
-        }
         if (command instanceof AdminCommand.RaiseLevel raise) {
             requireKnown("the cluster is raised to", raise.level());
         }
-        if (command instanceof AdminCommand admin) {
-            return AdminCommands.execute(step, request, admin);
-        }
-        if (command instanceof AccessCommand access) {
-            return AccessCommands.execute(step, access);
-        }
-        if (command instanceof ClusterCommand.BeginAccess begin) {
-            return AccessCommands.begin(step, begin);
-        }
-        if (command instanceof ClusterCommand.ResolveWaits found) {
-            return WaitCycles.resolve(step, found);
-        }
-        if (command instanceof ClusterCommand cluster) {
-            return RecoveryCommands.execute(step, cluster);
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case KeyCommand key -> KeyCommands.execute(step, request, key);
+            case LeaseCommand lease -> LeaseCommands.execute(step, request, lease);
+            case ElementCommand element -> ElementCommands.execute(step, request, element);
+            case Transaction transaction -> TransactionCommands.execute(step, request, transaction);
+            case SessionCommand.Reclaim reclaim -> RecoveryCommands.reclaim(step, reclaim);
+            case SessionCommand session -> SessionCommands.execute(step, request, session);
+            case NamespaceCommand namespace -> NamespaceCommands.execute(step, request, namespace);
+            case PoolCommand pool -> PoolCommands.execute(step, request, pool);
+            case PruneCommand prune -> PruneCommands.execute(step, request, prune);
+            case AdminCommand admin -> AdminCommands.execute(step, request, admin);
+            case AccessCommand access -> AccessCommands.execute(step, access);
+            case ClusterCommand.BeginAccess begin -> AccessCommands.begin(step, begin);
+            case ClusterCommand.ResolveWaits found -> WaitCycles.resolve(step, found);
+            case ClusterCommand cluster -> RecoveryCommands.execute(step, cluster);
+        };
     }
 }

@@ -29,16 +29,11 @@ final class PruneCommands {
             return KeyTreeWrites.unsupported(
                     command.namespace(), "pruning", "let keys expire with the leases of an etcd client");
         }
-        if (command instanceof PruneCommand.SetPolicy set) {
-            return set(step, request, set);
-        }
-        if (command instanceof PruneCommand.RemovePolicy remove) {
-            return remove(step, request, remove);
-        }
-        if (command instanceof PruneCommand.Touch touch) {
-            return touch(step, touch);
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case PruneCommand.SetPolicy set -> set(step, request, set);
+            case PruneCommand.RemovePolicy remove -> remove(step, request, remove);
+            case PruneCommand.Touch touch -> touch(step, touch);
+        };
     }
 
     private static Result set(Step step, Request request, PruneCommand.SetPolicy set) {

@@ -55,20 +55,16 @@ final class RecoveryCommands {
     private RecoveryCommands() {}
 
     static Result execute(Step step, ClusterCommand command) {
-        if (command instanceof ClusterCommand.Epoch epoch) {
-            return begin(step, epoch);
-        }
-        if (command instanceof ClusterCommand.Rejoined rejoined) {
-            return rejoined(step.state, rejoined);
-        }
-        if (command instanceof ClusterCommand.SettleTtl settle) {
-            TtlBounds.settled(step.state, settle.revision()).setIn(step.state);
-            return new Result.Done(new Revision(step.state.revision));
-        }
-        if (command instanceof ClusterCommand.Identify identify) {
-            return identify(step.state, identify);
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case ClusterCommand.Epoch epoch -> begin(step, epoch);
+            case ClusterCommand.Rejoined rejoined -> rejoined(step.state, rejoined);
+            case ClusterCommand.SettleTtl settle -> {
+                TtlBounds.settled(step.state, settle.revision()).setIn(step.state);
+                yield new Result.Done(new Revision(step.state.revision));
+            }
+            case ClusterCommand.Identify identify -> identify(step.state, identify);
+            case ClusterCommand.BeginAccess _, ClusterCommand.ResolveWaits _ -> throw new AssertionError(command);
+        };
     }
 
     private static Result identify(State state, ClusterCommand.Identify command) {

@@ -18,17 +18,15 @@ final class SessionCommands {
     private SessionCommands() {}
 
     static Result execute(Step step, Request request, SessionCommand command) {
-        if (command instanceof SessionCommand.Open open) {
-            return open(step, open);
-        }
-        if (command instanceof SessionCommand.Heartbeat) {
-            return heartbeat(step.state, request.session());
-        }
-        if (command instanceof SessionCommand.Close) {
-            Endings.endSession(step, step.state.sessions.require(request.session()), Cause.SESSION_ENDED);
-            return new Result.Done(new Revision(step.revision()));
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case SessionCommand.Open open -> open(step, open);
+            case SessionCommand.Heartbeat _ -> heartbeat(step.state, request.session());
+            case SessionCommand.Close _ -> {
+                Endings.endSession(step, step.state.sessions.require(request.session()), Cause.SESSION_ENDED);
+                yield new Result.Done(new Revision(step.revision()));
+            }
+            case SessionCommand.Reclaim _ -> throw new AssertionError(command);
+        };
     }
 
     private static Result open(Step step, SessionCommand.Open open) {

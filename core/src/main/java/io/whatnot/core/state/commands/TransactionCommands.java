@@ -78,25 +78,22 @@ final class TransactionCommands {
     }
 
     private static boolean holds(State state, Viewer viewer, String namespace, Compare compare) {
-        if (compare instanceof Compare.Held held) {
-            return state.locks.lease(held.lease()) != null && viewer.sees(state, held.lease());
-        }
-        if (compare instanceof Compare.ValueIs is) {
-            Element element = Trees.get(state, namespace, is.path());
-            return element != null && element.value().equals(is.value());
-        }
-        if (compare instanceof Compare.VersionIs is) {
-            Element element = Trees.get(state, namespace, is.path());
-            return is.version() == (element == null ? 0 : element.version());
-        }
-        if (compare instanceof Compare.ModRevisionIs is) {
-            Element element = Trees.get(state, namespace, is.path());
-            return is.modRevision() == (element == null ? 0 : element.modRevision());
-        }
-        if (compare instanceof Compare.Registered is) {
-            return is.registered() == (Trees.get(state, namespace, is.path()) != null);
-        }
-        throw new AssertionError(compare);
+        return switch (compare) {
+            case Compare.Held held -> state.locks.lease(held.lease()) != null && viewer.sees(state, held.lease());
+            case Compare.ValueIs is -> {
+                Element element = Trees.get(state, namespace, is.path());
+                yield element != null && element.value().equals(is.value());
+            }
+            case Compare.VersionIs is -> {
+                Element element = Trees.get(state, namespace, is.path());
+                yield is.version() == (element == null ? 0 : element.version());
+            }
+            case Compare.ModRevisionIs is -> {
+                Element element = Trees.get(state, namespace, is.path());
+                yield is.modRevision() == (element == null ? 0 : element.modRevision());
+            }
+            case Compare.Registered is -> is.registered() == (Trees.get(state, namespace, is.path()) != null);
+        };
     }
 
     /**
@@ -136,21 +133,22 @@ final class TransactionCommands {
     }
 
     private static Result carryOut(Step step, Request request, String namespace, Operation operation) {
-        if (operation instanceof Operation.Change change) {
-            Refused denied = AccessRules.refuse(step.state, request.session(), change.command());
-            return denied != null ? denied : ElementCommands.execute(step, request, change.command());
-        }
-        if (operation instanceof Operation.Get get) {
-            Refused denied = AccessRules.refuseRead(step.state, request.session(), namespace, get.path());
-            if (denied != null) {
-                return denied;
+        return switch (operation) {
+            case Operation.Change change -> {
+                Refused denied = AccessRules.refuse(step.state, request.session(), change.command());
+                yield denied != null ? denied : ElementCommands.execute(step, request, change.command());
             }
-            Element element = Trees.get(step.state, namespace, get.path());
-            return new Result.Found(
-                    new Revision(step.state.revision),
-                    Optional.ofNullable(element).map(found -> found.view(get.path())));
-        }
-        throw new AssertionError(operation);
+            case Operation.Get get -> {
+                Refused denied = AccessRules.refuseRead(step.state, request.session(), namespace, get.path());
+                if (denied != null) {
+                    yield denied;
+                }
+                Element element = Trees.get(step.state, namespace, get.path());
+                yield new Result.Found(
+                        new Revision(step.state.revision),
+                        Optional.ofNullable(element).map(found -> found.view(get.path())));
+            }
+        };
     }
 
     private static @Nullable Refused refuseTooMuch(Step step, long answerBytes) {

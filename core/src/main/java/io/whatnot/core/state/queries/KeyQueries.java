@@ -40,16 +40,12 @@ public final class KeyQueries {
         if (denied != null) {
             return denied;
         }
-        if (query instanceof KeyQuery.Read read) {
-            return read(space, read.operation(), state.revision);
-        }
-        if (query instanceof KeyQuery.Lease lease) {
-            return new Result.Keyed(state.revision, lease(space, lease, Math.max(nowMillis, state.timeMillis)));
-        }
-        if (query instanceof KeyQuery.Leases) {
-            return new Result.Keyed(state.revision, leases(space));
-        }
-        throw new AssertionError(query);
+        return switch (query) {
+            case KeyQuery.Read read -> read(space, read.operation(), state.revision);
+            case KeyQuery.Lease lease ->
+                new Result.Keyed(state.revision, lease(space, lease, Math.max(nowMillis, state.timeMillis)));
+            case KeyQuery.Leases _ -> new Result.Keyed(state.revision, leases(space));
+        };
     }
 
     private static Result read(KeySpace space, KeyOperation operation, long revision) {

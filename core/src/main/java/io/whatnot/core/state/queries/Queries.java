@@ -44,70 +44,43 @@ public final class Queries {
         if (denied != null) {
             return denied;
         }
-        if (query instanceof Query.Namespaces) {
-            return namespaces(state, viewer);
-        }
-        if (query instanceof Query.Settings) {
-            return settings(state);
-        }
-        if (query instanceof Query.Get get) {
-            return isReadable(state, get.namespace()) ? get(state, get) : Namespaces.noSuch(get.namespace());
-        }
-        if (query instanceof Query.Closest closest) {
-            return state.elements.hasNamespace(closest.namespace()) && viewer.knows(closest.namespace())
-                    ? closest(state, closest, viewer)
-                    : Namespaces.noSuch(closest.namespace());
-        }
-        if (query instanceof Query.List list) {
-            return isReadable(state, list.namespace())
-                    ? list(state, list, viewer)
-                    : Namespaces.noSuch(list.namespace());
-        }
-        if (query instanceof Query.Locks locks) {
-            return isReadable(state, locks.namespace())
-                    ? locks(state, locks, viewer)
-                    : Namespaces.noSuch(locks.namespace());
-        }
-        if (query instanceof Query.Pool pool) {
-            return isReadable(state, pool.namespace())
-                    ? PoolRules.describe(state, pool, viewer)
-                    : Namespaces.noSuch(pool.namespace());
-        }
-        if (query instanceof Query.Sessions sessions) {
-            return SessionQueries.sessions(state, sessions, viewer);
-        }
-        if (query instanceof Query.Pools pools) {
-            return isReadable(state, pools.namespace())
-                    ? PoolRules.list(state, pools)
-                    : Namespaces.noSuch(pools.namespace());
-        }
-        if (query instanceof Query.SessionTrace trace) {
-            return SessionQueries.trace(state, trace);
-        }
-        if (query instanceof Query.PrunePolicies policies) {
-            return isReadable(state, policies.namespace())
-                    ? Pruning.list(state, policies)
-                    : Namespaces.noSuch(policies.namespace());
-        }
-        if (query instanceof Query.KeysWithoutPath keys) {
-            return KeysWithoutPath.list(state, keys);
-        }
-        if (query instanceof Query.WhoAmI) {
-            return AccessQueries.whoAmI(state, viewer.user());
-        }
-        if (query instanceof Query.Users users) {
-            return AccessQueries.users(state, users);
-        }
-        if (query instanceof Query.Roles roles) {
-            return AccessQueries.roles(state, roles);
-        }
-        if (query instanceof Query.Explain explain) {
-            return AccessQueries.explain(state, explain, viewer.user());
-        }
-        if (query instanceof Query.Waits) {
-            return new Refused(ErrorCode.UNSUPPORTED, "a state has no history of waits; only a running node has one");
-        }
-        throw new AssertionError(query);
+        return switch (query) {
+            case Query.Namespaces _ -> namespaces(state, viewer);
+            case Query.Settings _ -> settings(state);
+            case Query.Get get ->
+                isReadable(state, get.namespace()) ? get(state, get) : Namespaces.noSuch(get.namespace());
+            case Query.Closest closest ->
+                state.elements.hasNamespace(closest.namespace()) && viewer.knows(closest.namespace())
+                        ? closest(state, closest, viewer)
+                        : Namespaces.noSuch(closest.namespace());
+            case Query.List list ->
+                isReadable(state, list.namespace()) ? list(state, list, viewer) : Namespaces.noSuch(list.namespace());
+            case Query.Locks locks ->
+                isReadable(state, locks.namespace())
+                        ? locks(state, locks, viewer)
+                        : Namespaces.noSuch(locks.namespace());
+            case Query.Pool pool ->
+                isReadable(state, pool.namespace())
+                        ? PoolRules.describe(state, pool, viewer)
+                        : Namespaces.noSuch(pool.namespace());
+            case Query.Sessions sessions -> SessionQueries.sessions(state, sessions, viewer);
+            case Query.Pools pools ->
+                isReadable(state, pools.namespace())
+                        ? PoolRules.list(state, pools)
+                        : Namespaces.noSuch(pools.namespace());
+            case Query.SessionTrace trace -> SessionQueries.trace(state, trace);
+            case Query.PrunePolicies policies ->
+                isReadable(state, policies.namespace())
+                        ? Pruning.list(state, policies)
+                        : Namespaces.noSuch(policies.namespace());
+            case Query.KeysWithoutPath keys -> KeysWithoutPath.list(state, keys);
+            case Query.WhoAmI _ -> AccessQueries.whoAmI(state, viewer.user());
+            case Query.Users users -> AccessQueries.users(state, users);
+            case Query.Roles roles -> AccessQueries.roles(state, roles);
+            case Query.Explain explain -> AccessQueries.explain(state, explain, viewer.user());
+            case Query.Waits _ ->
+                new Refused(ErrorCode.UNSUPPORTED, "a state has no history of waits; only a running node has one");
+        };
     }
 
     /** If namespaces are created on first use, a missing namespace reads as empty. */

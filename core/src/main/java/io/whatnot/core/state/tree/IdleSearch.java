@@ -83,7 +83,7 @@ public final class IdleSearch {
             if (!visit(child.value(), childPath, within, covered)) {
                 return false;
             }
-            if (!found.isEmpty() && found.get(found.size() - 1).path().equals(childPath)) {
+            if (!found.isEmpty() && found.getLast().path().equals(childPath)) {
                 gone++;
             }
         }

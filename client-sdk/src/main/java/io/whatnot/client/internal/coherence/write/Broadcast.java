@@ -143,7 +143,7 @@ final class Broadcast {
                 .submit(new CacheCall(
                         client.sessions,
                         session,
-                        Math.max(1, Math.min(WAIT_MILLIS_MAX, leftMillis())),
+                        Math.clamp(leftMillis(), 1, WAIT_MILLIS_MAX),
                         call -> call.setAwaitReaders(await),
                         deadlines(),
                         CallHandler.of(answer -> awaited(revision, answer.result()), this::failed)));

@@ -45,7 +45,7 @@ public final class Generations {
      */
     public static long aboveLostOnes(long topRevision, long writtenMillis, long timeOfDay) {
         long age = writtenMillis == 0 ? 0 : Math.min(AGE_SECONDS_MAX, Math.max(0, timeOfDay - writtenMillis) / 1_000);
-        long skipped = Math.min(SKIPPED_EPOCHS_MAX, Math.max(SKIPPED_EPOCHS_MIN, age / SECONDS_PER_EPOCH));
+        long skipped = Math.clamp(age / SECONDS_PER_EPOCH, SKIPPED_EPOCHS_MIN, SKIPPED_EPOCHS_MAX);
         long distance = Revision.startOf(skipped) + (age << 32);
         long start = Revision.startOf(Revision.epochOf(topRevision));
         return start + Math.min(distance, Revision.startOf(Revision.EPOCH_MAX) - start);

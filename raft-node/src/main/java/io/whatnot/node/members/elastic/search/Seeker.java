@@ -201,7 +201,7 @@ public final class Seeker {
         if (answer.isUnlisted() && !self.isLeaving()) {
             var unused = others.list(); // which enters this instance. If it fails, the next sweep brings a reminder
         }
-        stepAfter(Math.max(AGAIN_MILLIS_MIN, Math.min(answer.againMillis(), PAUSE_MILLIS)));
+        stepAfter(Math.clamp(answer.againMillis(), AGAIN_MILLIS_MIN, PAUSE_MILLIS));
         if (answer.verdict() != Verdict.VERDICT_DROP) {
             doubtedSince = null;
         } else if (self.replica() != Report.Replica.NONE && isBelieved(answer.report())) {

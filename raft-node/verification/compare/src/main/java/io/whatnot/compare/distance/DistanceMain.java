@@ -77,7 +77,7 @@ public final class DistanceMain {
         for (Dialogue other : others) {
             other.ask(HostMain.OTHER);
         }
-        Dialogue partner = followers.get(followers.size() - 1);
+        Dialogue partner = followers.getLast();
         double idlePacketsPerNano = idlePacketsPerNano();
         Map<Operation, String> column = new EnumMap<>(Operation.class);
         for (String name : offered.split(" ", -1)) {
