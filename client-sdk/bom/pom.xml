@@ -18,7 +18,8 @@
     <!-- The version of all artifacts. The samples and the manual show it too, and DocumentsTest compares them with this one. -->
     <revision>0.7.0-SNAPSHOT</revision>
     <netty.version>4.2.22.Final</netty.version>
-    <grpc.version>1.86.0</grpc.version>
+    <!-- 1.86 needs a newer Netty than most supported versions of Spring Boot choose. -->
+    <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
   </properties>
 

@@ -62,7 +62,7 @@ start_mysql() {
     sleep 0.2
   done
   # shellcheck disable=SC2034 # for the caller
-  url="jdbc:mariadb://127.0.0.1:$port/shop?allowPublicKeyRetrieval=true"
+  url="jdbc:mariadb://127.0.0.1:$port/shop?allowPublicKeyRetrieval=true&sslMode=disable"
 }
 
 stop_databases() {

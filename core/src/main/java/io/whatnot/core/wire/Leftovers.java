@@ -57,7 +57,7 @@ public final class Leftovers {
         for (String name : List.of(
                 "io.netty.util.concurrent.ConcurrentSkipListIntObjMultimap", "io.netty.buffer.FreeChunkEvent")) {
             try {
-                var unused = Class.forName(name, false, loader).getDeclaredClasses();
+                var _ = Class.forName(name, false, loader).getDeclaredClasses();
             } catch (ClassNotFoundException | LinkageError absent) {
                 // Then the allocator does not use it either.
             }

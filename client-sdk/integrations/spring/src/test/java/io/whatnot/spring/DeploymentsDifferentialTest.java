@@ -93,7 +93,7 @@ final class DeploymentsDifferentialTest {
                     .until(() -> {
                         cached.pause();
                         for (Step read : reads(1, features)) {
-                            var unused = read.action.apply(cached);
+                            var _ = read.action.apply(cached);
                         }
                         return cached.store().statistics().getSecondLevelCacheHitCount() > 0;
                     });
@@ -151,7 +151,7 @@ final class DeploymentsDifferentialTest {
                 write.name + ", " + read.name + ", " + name,
                 side -> side.store().transactions.execute(status -> {
                     side.store().jdbc.execute("savepoint first");
-                    var unused = write.action.apply(side);
+                    var _ = write.action.apply(side);
                     side.store().entities.flush();
                     Object seen = read.action.apply(side);
                     end.accept(status, () -> side.store().jdbc.execute("rollback to savepoint first"));

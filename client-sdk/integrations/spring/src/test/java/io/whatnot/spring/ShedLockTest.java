@@ -257,8 +257,8 @@ final class ShedLockTest {
     void theKeepAliveProviderExtendsFromItsOwnThread() throws Exception {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1) {
             @Override
-            public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long delay, long period, TimeUnit unit) {
-                return super.scheduleAtFixedRate(task, 0, 5, TimeUnit.MILLISECONDS);
+            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                return super.schedule(task, 5, TimeUnit.MILLISECONDS);
             }
         };
         try {

@@ -175,7 +175,7 @@ final class KeptConnection {
 
     private void abandon(BorrowedConnection busy, CompletableFuture<?> answer) {
         kept = null;
-        var unused = answer.whenCompleteAsync((result, failure) -> busy.giveBack(), context.threads());
+        var _ = answer.whenCompleteAsync((result, failure) -> busy.giveBack(), context.threads());
     }
 
     /** After a failover, a connection may lead to what is now a replica, and pools take that for healthy. */

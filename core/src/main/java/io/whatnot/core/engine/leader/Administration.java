@@ -89,7 +89,7 @@ final class Administration {
         } else if (node.state().epoch() >= epoch) {
             goOn.run();
         } else {
-            var unused = keeper.keepRevision(Revision.startOf(epoch)).whenComplete((isKept, failure) -> {
+            var _ = keeper.keepRevision(Revision.startOf(epoch)).whenComplete((isKept, failure) -> {
                 if (failure == null && isKept) {
                     goOn.run();
                 } else {

@@ -44,7 +44,7 @@ final class RecordedTtl {
             return;
         }
         keptMillis = 0; // a write that fails may still have taken effect
-        var unused = keeper.keepTtl(loop.term(), wanted)
+        var _ = keeper.keepTtl(loop.term(), wanted)
                 .whenComplete((isKept, failure) -> loop.run(() -> {
                     boolean covers = failure == null && isKept;
                     keptMillis = covers ? wanted : 0;

@@ -236,7 +236,8 @@ public final class LockTrace {
 
     /** The first target that conflicts and is shown; null if none is shown. */
     private @Nullable Target conflicting(List<Target> targets, Target with) {
-        for (Target target : targets) {
+        for (int i = 0; i < targets.size(); i++) { // an iterator would be allocated for each obstacle
+            Target target = targets.get(i);
             if (with.conflictsWith(target) && shown.test(target)) {
                 return target;
             }

@@ -135,7 +135,9 @@ public final class AdminServer implements AutoCloseable {
     /** The handlers that turn the bytes of one connection into whole requests. */
     static ChannelHandler[] decoders() {
         return new ChannelHandler[] {
-            RequestLimits.codec(), new PipelineLimit(), new HttpObjectAggregator(BODY_BYTES_MAX)
+            RequestLimits.codec(),
+            new PipelineLimit(),
+            new HttpObjectAggregator(BODY_BYTES_MAX, /* closeOnExpectationFailed= */ true)
         };
     }
 

@@ -161,7 +161,7 @@ final class World {
         SimulatedInstance first = start();
         if (kind == Kind.LIST) {
             pass(1_000);
-            var unused = first.seat.owner.found();
+            var _ = first.seat.owner.found();
         }
         start(instances - 1);
         settle();

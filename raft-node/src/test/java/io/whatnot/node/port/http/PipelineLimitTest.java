@@ -12,13 +12,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PipelineLimitTest {
+    private static final String TOO_LARGE = "Content-Length: 70000\r\n\r\n" + "x".repeat(70_000);
+
     @Test
     void aClientThatSendsRequestsAndReadsNoAnswersIsDisconnected() {
         for (String rest : List.of(
                 "Expect: x\r\n\r\n",
                 "Expect: 100-continue\r\n\r\n",
-                "Expect: 100-continue\r\nContent-Length: 70000\r\n\r\n",
-                "Content-Length: 70000\r\n\r\n" + "x".repeat(70_000))) {
+                "Expect: 100-continue\r\n" + TOO_LARGE,
+                TOO_LARGE)) {
             EmbeddedChannel channel = new EmbeddedChannel(AdminServer.decoders());
             channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
                 @Override
@@ -31,8 +33,15 @@ final class PipelineLimitTest {
 
     @Test
     void aClientThatReadsItsAnswersStaysConnected() {
-        assertThat(staysOpen(new EmbeddedChannel(AdminServer.decoders()), "Expect: x\r\n\r\n"))
+        assertThat(staysOpen(new EmbeddedChannel(AdminServer.decoders()), TOO_LARGE))
                 .isTrue();
+    }
+
+    /** Its body may still come, and must not be taken for a request. */
+    @Test
+    void aRefusedExpectationEndsTheConnection() {
+        assertThat(staysOpen(new EmbeddedChannel(AdminServer.decoders()), "Expect: x\r\n\r\n"))
+                .isFalse();
     }
 
     private static boolean staysOpen(EmbeddedChannel channel, String rest) {

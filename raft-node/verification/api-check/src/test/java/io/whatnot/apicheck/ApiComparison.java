@@ -19,10 +19,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import javassist.CtClass;
-import javassist.CtMethod;
-import javassist.Modifier;
 
 /** The program behind scripts/checks/api: lists the changes that break programs of a release, at link time or at compile time. */
 final class ApiComparison {
@@ -65,9 +61,6 @@ final class ApiComparison {
         comparison.compareTypes();
         for (JApiClass type : comparison.japicmp(releaseJars, todaysJars)) {
             comparison.collect(type);
-            type.getNewClass()
-                    .ifPresent(now -> comparison.compareInheritedMethods(
-                            type.getOldClass().orElseThrow(), now));
         }
         return comparison.breaks;
     }
@@ -84,28 +77,8 @@ final class ApiComparison {
         }
     }
 
-    /** japicmp overlooks the abstract methods of a new supertype, such as those of AutoCloseable. */
-    private void compareInheritedMethods(CtClass then, CtClass now) {
-        if (isImplementedByUsers(then.getName()) && Modifier.isAbstract(now.getModifiers())) {
-            Set<String> known =
-                    abstractMethods(then).map(ApiComparison::signature).collect(Collectors.toSet());
-            abstractMethods(now)
-                    .filter(method -> !method.getDeclaringClass().equals(now) && !known.contains(signature(method)))
-                    .forEach(method ->
-                            breaks.add(now.getName() + ": inherits the abstract method " + method.getLongName()));
-        }
-    }
-
     private boolean isImplementedByUsers(String type) {
         return release.isOpen(type) && !PROVIDED.matcher(type).matches();
-    }
-
-    private static Stream<CtMethod> abstractMethods(CtClass type) {
-        return Stream.of(type.getMethods()).filter(method -> Modifier.isAbstract(method.getModifiers()));
-    }
-
-    private static String signature(CtMethod method) {
-        return method.getName() + method.getSignature();
     }
 
     private List<JApiClass> japicmp(List<Path> releaseJars, List<Path> todaysJars) {
@@ -164,7 +137,8 @@ final class ApiComparison {
         return switch (change) {
             // They clash only with a default of the same signature in an interface of the user.
             case METHOD_NEW_DEFAULT, METHOD_ABSTRACT_NOW_DEFAULT -> true;
-            case METHOD_ADDED_TO_INTERFACE, METHOD_NOW_ABSTRACT -> !isImplementedByUsers(type);
+            case METHOD_ADDED_TO_INTERFACE, METHOD_NOW_ABSTRACT, METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE ->
+                !isImplementedByUsers(type);
             default -> false;
         };
     }

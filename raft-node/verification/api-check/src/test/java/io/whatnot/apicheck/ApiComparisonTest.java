@@ -42,7 +42,7 @@ final class ApiComparisonTest {
         Path today = jar("today", """
                 interface Shorter { void kept(); }
                 interface Longer { void added(); }
-                interface Inheriting extends Runnable {}
+                interface Inheriting extends AutoCloseable {}
                 interface Demanding { void run(); }
                 interface Generic { java.util.List<Long> get(); void set(java.util.List<Long> all); }
                 interface Throwing { void run() throws Exception; }
@@ -63,7 +63,7 @@ final class ApiComparisonTest {
                         "Gone: SUPERCLASS_REMOVED",
                         "Shorter.gone(): METHOD_REMOVED",
                         "Longer.added(): METHOD_ADDED_TO_INTERFACE",
-                        "Inheriting: inherits the abstract method java.lang.Runnable.run()",
+                        "Inheriting: METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE",
                         "Demanding.run(): METHOD_NOW_ABSTRACT",
                         "Generic.get(): METHOD_RETURN_TYPE_GENERICS_CHANGED",
                         "Generic.set(java.util.List): METHOD_PARAMETER_GENERICS_CHANGED",

@@ -15,7 +15,7 @@ public final class ElasticInstance {
 
     /** The arguments are a file to create when it has the data, the folder that lists the instances, and its endpoint. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        NamespaceManager unused = join(args[1], args[2], 1);
+        NamespaceManager _ = join(args[1], args[2], 1);
         Files.createFile(Path.of(args[0]));
         Thread.currentThread().join();
     }

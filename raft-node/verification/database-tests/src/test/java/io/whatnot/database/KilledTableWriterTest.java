@@ -69,7 +69,7 @@ final class KilledTableWriterTest {
             holder.setAutoCommit(false);
             for (Way way : WAYS) {
                 statement.execute("lock table " + way.table() + " in exclusive mode");
-                var unused = writer.send("POST", "/stock?way=" + way);
+                var _ = writer.send("POST", "/stock?way=" + way);
             }
             SOON.until(() -> count("select count(*) from pg_locks where not granted") == WAYS.size());
             writer.proxy.stall();

@@ -37,7 +37,7 @@ public class Store {
             for (long next = first; !inputEnd.isDone(); next++) {
                 long seed = next;
                 running.acquire();
-                CompletableFuture<?> unused = CompletableFuture.completedFuture(new Program(seed, isGuarded))
+                CompletableFuture<?> _ = CompletableFuture.completedFuture(new Program(seed, isGuarded))
                         .thenComposeAsync(program -> new Run(program, isGuarded, beans).start(), requests)
                         .whenComplete((done, failure) -> {
                             System.out.println("program " + seed + " " + outcome(failure));

@@ -300,7 +300,7 @@ final class SeatTest {
             applied.incrementAndGet();
             throw new LastingError();
         });
-        var unused = app.putAsync("/a", Value.of("interrupted"), Put.with());
+        var _ = app.putAsync("/a", Value.of("interrupted"), Put.with());
         soon().until(() -> applied.get() > 0);
         unused = one.seat
                 .change(Change.ADD_LEARNER, new MemberId(FreePorts.pairs(1).get(0), 99))

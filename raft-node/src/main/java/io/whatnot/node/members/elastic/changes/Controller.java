@@ -182,7 +182,7 @@ public final class Controller {
                     "This instance gives up its empty cluster, so that {} can begin one. The two don't reach each other, and this one has not reached the cluster before either.",
                     endpoint);
             self.drop("it gives way");
-            var unused = Objects.requireNonNull(records).end(generation, true);
+            var _ = Objects.requireNonNull(records).end(generation, true);
         }
         changed.run();
     }

@@ -52,7 +52,7 @@ final class Sweeper {
         DirectoryView directory = others.directory().orElse(null);
         if (directory != null && !isBusy && loop.now() - sweptAt >= PAUSE_MILLIS) {
             isBusy = true;
-            var unused = directory
+            var _ = directory
                     .enter()
                     .thenCompose(listed -> sweep(directory, listed))
                     .whenComplete((done, failure) -> {

@@ -199,7 +199,7 @@ public final class Seeker {
         found();
         onAnswer.accept(answer);
         if (answer.isUnlisted() && !self.isLeaving()) {
-            var unused = others.list(); // which enters this instance. If it fails, the next sweep brings a reminder
+            var _ = others.list(); // which enters this instance. If it fails, the next sweep brings a reminder
         }
         stepAfter(Math.clamp(answer.againMillis(), AGAIN_MILLIS_MIN, PAUSE_MILLIS));
         if (answer.verdict() != Verdict.VERDICT_DROP) {

@@ -18,7 +18,7 @@ record Dialogue(Process process, String name) {
 
     String answer() throws IOException {
         CompletableFuture<Void> waiting = new CompletableFuture<Void>().orTimeout(ANSWER_MINUTES_MAX, TimeUnit.MINUTES);
-        CompletableFuture<Void> unused = waiting.exceptionally(late -> {
+        CompletableFuture<Void> _ = waiting.exceptionally(late -> {
             process.destroyForcibly();
             return null;
         });

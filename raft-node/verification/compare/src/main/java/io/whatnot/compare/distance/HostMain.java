@@ -156,7 +156,7 @@ public final class HostMain {
     /** Redisson tells the others only of a key that Redis has, so a load comes before the time begins. */
     private static void addEvictions(Calls calls, SharedCache cache) {
         Runnable load = () -> {
-            long unused = cache.get().applyAsLong(1);
+            long _ = cache.get().applyAsLong(1);
         };
         load.run();
         calls.add(load::run, () -> cache.invalidate().accept(1), Operation.EVICTION, Operation.FIRST_EVICTION);

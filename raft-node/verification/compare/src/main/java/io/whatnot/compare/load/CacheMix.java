@@ -106,6 +106,6 @@ public final class CacheMix {
     }
 
     private static void read(SharedCache cache, int key) {
-        long unused = cache.get().applyAsLong(key);
+        long _ = cache.get().applyAsLong(key);
     }
 }

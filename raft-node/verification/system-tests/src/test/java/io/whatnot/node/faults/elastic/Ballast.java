@@ -9,7 +9,10 @@ final class Ballast {
     static final String FREE = "free";
 
     private static final int PERCENT = 92;
-    private static final int PIECE_BYTES = 64 << 10;
+
+    /** Larger pieces leave gaps at the ends of the collector's regions, so that the heap overflows. */
+    private static final int PIECE_BYTES = 4 << 10;
+
     private static final List<byte[]> PIECES = new ArrayList<>();
 
     private Ballast() {}
