@@ -58,7 +58,8 @@
         <!-- An installed pom must have the version in place of the property. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.10.2</version>
+        <!-- From 1.10 on, it ignores the pom that the shade plugin has reduced, so whatnot-all would depend on its own parts. -->
+        <version>1.9.0</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <updatePomFile>true</updatePomFile>

@@ -340,7 +340,7 @@ public final class FakeNode {
     }
 
     /** The node's end of a stream. */
-    private abstract static class Connection<Q, P> implements FrameStream<Q> {
+    abstract static class Connection<Q, P> implements FrameStream<Q> {
         private final FrameListener<P> listener;
         private boolean over;
 

@@ -22,7 +22,7 @@ final class LostLeaseTest {
     }
 
     @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
-    private enum Change {
+    enum Change {
         PUT((ns, lease) -> ns.put("/carts/1", Value.of("a"), Put.with().lease(lease.id()))),
         REGISTER_UNIQUE((ns, lease) ->
                 ns.registerUnique("/carts", Value.NONE, Put.with().lease(lease.id()))),

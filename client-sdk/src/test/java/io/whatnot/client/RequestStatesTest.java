@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the cluster keeps no lease or wait that the client does not know, and the client goes on working.
  */
 final class RequestStatesTest {
-    private enum Stage {
+    enum Stage {
         SESSION_OPENING,
         ASKING_UNHEARD,
         ASKING_UNANSWERED,
@@ -33,7 +33,7 @@ final class RequestStatesTest {
         RELEASING
     }
 
-    private enum Input {
+    enum Input {
         NOTHING,
         GRANT,
         CALLER_GIVES_UP,

@@ -140,6 +140,7 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
     }
 
     /** Compares the last section first, because neighboring paths differ there. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean hasSameSections(AbsolutePath other, int count) {
         if (sections != other.sections) {
             for (int i = count - 1; i >= 0; i--) {

@@ -109,6 +109,7 @@ class TransactionTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void conflictsAreThoseOfTheRuleWhateverTheOrder() {
         SplittableRandom random = new SplittableRandom(1);
         int refused = 0;

@@ -314,6 +314,7 @@ public final class Generated {
                         + "h".repeat(43) + "=");
     }
 
+    @SuppressWarnings("DistinctVarargsChecker") // each call chooses anew
     private Permission permission() {
         EnumSet<Right> rights = EnumSet.of(oneOf(Right.values()), oneOf(Right.values()));
         if (random.nextInt(4) == 0) {

@@ -50,6 +50,7 @@ final class Obstacles {
     }
 
     /** The first of what a request waits for. */
+    @SuppressWarnings("ReferenceEquality")
     List<Blocker> all(WaitGraph graph, ReferencePools pools) {
         AbsolutePath pool = asked.targets().get(0).pool();
         if (pool != null) {

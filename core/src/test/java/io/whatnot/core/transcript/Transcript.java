@@ -49,6 +49,7 @@ final class Transcript {
         return String.join("\n", out) + "\n";
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<String> carryOut(List<String> lines) {
         List<String> says = new ArrayList<>();
         List<Request> requests = new ArrayList<>();
@@ -116,6 +117,7 @@ final class Transcript {
     }
 
     /** An answer, and below a refusal for a lock what is in the way. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<String> answer(Result result) {
         if (!(result instanceof Result.Refused refused)) {
             return machine.words().answer(result).lines().toList();

@@ -131,6 +131,7 @@ final class Reception {
         }
 
         /** Calls the server on the connection's own loop, so that the connection can't close meanwhile. */
+        @SuppressWarnings("ReferenceEquality")
         private void passOn(Channel connection) throws Exception {
             ChannelHandlerContext acceptor = server.pipeline().lastContext();
             if (!connection.isActive() || !server.channel().isOpen() || acceptor == null || acceptor == server) {

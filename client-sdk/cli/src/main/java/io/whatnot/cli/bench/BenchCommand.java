@@ -61,10 +61,10 @@ public final class BenchCommand {
     }
 
     /** A workload and the numbers of workers to measure it with. */
-    private record Case(Workload workload, List<Integer> workers) {}
+    record Case(Workload workload, List<Integer> workers) {}
 
     /** What all benchmarks have in common. */
-    private abstract static class Benchmark extends ConnectedCommand {
+    abstract static class Benchmark extends ConnectedCommand {
         @Option(
                 names = "--clients",
                 defaultValue = "3",
@@ -153,7 +153,7 @@ public final class BenchCommand {
     }
 
     /** A benchmark of one workload. */
-    private abstract static class WithWorkers extends Benchmark {
+    abstract static class WithWorkers extends Benchmark {
         @Option(
                 names = "--workers",
                 split = ",",
@@ -178,7 +178,7 @@ public final class BenchCommand {
     }
 
     /** A benchmark of one workload that writes values. */
-    private abstract static class WithValues extends WithWorkers {
+    abstract static class WithValues extends WithWorkers {
         @Option(
                 names = "--value-size",
                 paramLabel = "BYTES",

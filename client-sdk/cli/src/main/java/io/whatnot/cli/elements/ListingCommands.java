@@ -25,7 +25,7 @@ public final class ListingCommands {
      * Reads the whole listing into a {@link Spool} before it prints anything. So it can start again when a node fails,
      * and a slow reader of the output can't make the listing's revision expire.
      */
-    private abstract static class Listing extends InNamespace {
+    abstract static class Listing extends InNamespace {
         /** A long listing gets these attempts even if the first one has used up the time-out. */
         private static final int ATTEMPTS_MIN = 3;
 

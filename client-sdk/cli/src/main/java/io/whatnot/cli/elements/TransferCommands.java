@@ -24,7 +24,7 @@ public final class TransferCommands {
     private TransferCommands() {}
 
     /** A command about a whole namespace, which an argument may name. */
-    private abstract static class Transfer extends ConnectedCommand {
+    abstract static class Transfer extends ConnectedCommand {
         @Parameters(
                 paramLabel = "NAMESPACE",
                 arity = "0..1",

@@ -53,7 +53,7 @@ final class LeasesInTransactionsTest {
     private final JdbcTemplate jdbc = new JdbcTemplate(database);
     private final DataSourceTransactionManager transactions = new DataSourceTransactionManager(database);
 
-    private enum Form {
+    enum Form {
         CALL((shop, work) -> shop.lease(PATH).call(lease -> run(work))),
         CACHED_CALL((shop, work) -> shop.lease(PATH).cached().call(lease -> run(work))),
         WITH_TTL((shop, work) -> shop.lease(PATH).ttl(Duration.ofMinutes(5)).call(lease -> run(work))),

@@ -230,6 +230,7 @@ public final class Quickstart {
         }
     }
 
+    @SuppressWarnings("AnnotateFormatMethod")
     private void say(String format, Object... values) {
         System.out.printf(
                 Locale.ROOT,

@@ -26,6 +26,7 @@ public final class RestartableTimer {
     }
 
     /** Schedules the task to run once after the delay, replacing any earlier schedule. */
+    @SuppressWarnings("ReferenceEquality")
     public void start(long delayMillis) {
         stop();
         Timer[] started = new Timer[1];

@@ -108,6 +108,7 @@ public final class RequestSender {
     // ---- sending
 
     /** Sends a call as soon as possible. */
+    @SuppressWarnings("ReferenceEquality")
     public void submit(PendingCall call) {
         if (closed) {
             cancel(call);

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record CacheWrite(CachePaths cache, @Nullable AbsolutePath mark, CacheKeys keys) {
     /** The changes of a command that does nothing but write caches. Empty for any other, also if it only registers a writer. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     public static List<ElementCommand> changesIn(Command command) {
         if (command instanceof ElementCommand change) {
             return isOne(change) ? List.of(change) : List.of();

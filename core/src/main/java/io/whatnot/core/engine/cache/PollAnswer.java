@@ -38,6 +38,7 @@ final class PollAnswer {
     }
 
     /** What readers must hear of these events. A cache in which only a mark has ended has no keys. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     static Map<CachePaths, CacheKeys> newsIn(List<Event> events) {
         if (events.isEmpty()) {
             return Map.of();

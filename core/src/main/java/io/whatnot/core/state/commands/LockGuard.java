@@ -73,6 +73,7 @@ final class LockGuard {
         return lease.covers(namespace, target.shared());
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<Target> elementTargets(AbsolutePath path, List<AbsolutePath> alsoCreated) {
         Target itself = new Target(path, Scope.ELEMENT, Mode.EXCLUSIVE);
         if (alsoCreated.isEmpty()) {

@@ -227,6 +227,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
      * Sets or updates a key below a node. If nothing changes, copies nothing and returns null. The returned node may
      * have one item too many or too few; its parent must rebalance it.
      */
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable Node change(
             Edit edit, Node node, K key, @Nullable V value, @Nullable UnaryOperator<@Nullable V> update) {
         if (node.leaf) {
@@ -342,6 +343,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return search(leaf, key, 0);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private int search(Node node, K key, int from) {
         if (key instanceof Long number && order == EMPTY.order) {
             return searchNumber(node, number, from);

@@ -34,6 +34,7 @@ final class AccessQueries {
                 readable(access, user));
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private static List<Permission> readable(Access access, String user) {
         if (!access.isOn()) {
             return List.of(Permission.EVERYTHING);

@@ -23,6 +23,7 @@ public final class Outcomes {
      * Returns a push for each lease, waiting request and unacknowledged ending, or one if the session has ended. Returns
      * none if the session is newer than the state, or may still be reclaimed.
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     public static List<Applied.Push> of(State state, long id) {
         Session session = state.sessions.get(id);
         if (session == null) {

@@ -305,6 +305,7 @@ public final class Leases {
         endLeases(step, List.of(lease), Cause.EXPIRED);
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private static List<Freed> freed(
             State state, String namespace, List<Target> targets, boolean elsewhere, long after) {
         if (state.locks.waitingCount() == 0) {

@@ -213,6 +213,7 @@ public final class Elements {
      *
      * @param closest the deepest registered path at or above it
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     public static List<AbsolutePath> missing(AbsolutePath closest, AbsolutePath path) {
         if (closest.depth() == path.depth()) {
             return List.of();

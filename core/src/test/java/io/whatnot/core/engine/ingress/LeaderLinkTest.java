@@ -127,6 +127,7 @@ class LeaderLinkTest {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked")
     void aStreamThatIsReadyWhileItIsBeingOpenedIsUsed() {
         leader.readyAtOnce = true;
         aTimeOfTheSameEpochIsPassedOn();

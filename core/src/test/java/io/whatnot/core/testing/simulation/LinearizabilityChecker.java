@@ -214,6 +214,7 @@ public final class LinearizabilityChecker {
          * The operations that may come now, most promising first: by the revisions in their answers, then those that no
          * answer says anything of. One that changes nothing, and fits, comes at once: that is in nobody's way.
          */
+        @SuppressWarnings("MixedMutabilityReturnType")
         private List<Integer> possible(Content content) {
             List<Integer> possible = new ArrayList<>();
             long firstEnd = Long.MAX_VALUE;

@@ -302,7 +302,7 @@ final class SeatTest {
         });
         var _ = app.putAsync("/a", Value.of("interrupted"), Put.with());
         soon().until(() -> applied.get() > 0);
-        unused = one.seat
+        var _ = one.seat
                 .change(Change.ADD_LEARNER, new MemberId(FreePorts.pairs(1).get(0), 99))
                 .thenApply(done -> null);
 

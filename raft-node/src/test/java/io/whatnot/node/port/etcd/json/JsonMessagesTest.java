@@ -35,7 +35,7 @@ final class JsonMessagesTest {
                 .containsExactly(RANGE.toBuilder()
                         .setKey(ByteString.fromHex("fbff"))
                         .setLimit(100)
-                        .setSortOrderValue(2)
+                        .setSortOrder(RangeRequest.SortOrder.DESCEND)
                         .setKeysOnly(true)
                         .build());
     }

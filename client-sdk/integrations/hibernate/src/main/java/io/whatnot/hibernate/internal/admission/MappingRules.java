@@ -321,6 +321,7 @@ final class MappingRules {
                 && !component.equals(component.getOwner().getRootClass().getIdentifierMapper());
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static Stream<Finding> ofBasic(BasicValue value, String place) {
         Class<?> type = value.getType().getReturnedClass();
         if (Blob.class.isAssignableFrom(type) || Clob.class.isAssignableFrom(type)) {

@@ -128,6 +128,7 @@ final class QueryResult {
         rows.add(row);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable Object firstCopy(int column, Object value) {
         hasMutableValues = true;
         try {
