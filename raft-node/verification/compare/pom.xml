@@ -13,7 +13,8 @@
 
   <properties>
     <module.name>io.whatnot.compare</module.name>
-    <infinispan.version>16.1.4</infinispan.version>
+    <!-- The last version whose cache for Hibernate can be resolved. -->
+    <infinispan.version>16.1.0</infinispan.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The peers' clients disagree on the versions of their libraries. The parent fixes those that Whatnot's client uses. -->

@@ -167,7 +167,7 @@ final class EventMultiplexerTest {
                         }
                     }
 
-                    /** Each version follows the one before. */
+                    /* Each version follows the one before. */
                     private synchronized void apply(String name, long version, Value value) {
                         String before = table.put(name, version + ": " + value.text());
                         if (before != null && !before.startsWith(version - 1 + ":")) {

@@ -66,7 +66,7 @@ public final class InvalidationBatch {
     }
 
     private Set<Long> itemsOf(CaffeineCache<?, ?> cache) {
-        return items.computeIfAbsent(cache, unused -> new HashSet<>());
+        return items.computeIfAbsent(cache, _ -> new HashSet<>());
     }
 
     private static CaffeineCache<?, ?> built(CoherentCache<?, ?> cache) {

@@ -48,7 +48,7 @@ final class Writer {
             throw new InterruptedException();
         }
         Update write = new Update(cache.writer, keys, owner, wait);
-        LeaseContext lease = Errors.awaitOrClose(write.ready(), unused -> write.finish(true));
+        LeaseContext lease = Errors.awaitOrClose(write.ready(), _ -> write.finish(true));
         try (Running running = new Running(cache, write)) { // so a failure to finish does not hide that of the action
             return running.run(action, lease);
         }

@@ -280,14 +280,11 @@ public final class Whatnot {
             if (failure instanceof InterruptedException) {
                 return INTERRUPTED; // by Ctrl-C in a shell, whose user knows
             }
-            if (failure instanceof WhatnotException || failure instanceof IllegalArgumentException) {
-                err.println(failure.getMessage());
-            } else if (failure instanceof NoSuchFileException missing) {
-                err.println(missing.getFile() + ": no such file");
-            } else if (failure instanceof IOException) {
-                err.println(failure.getMessage());
-            } else {
-                failure.printStackTrace(err);
+            switch (failure) {
+                case WhatnotException _, IllegalArgumentException _ -> err.println(failure.getMessage());
+                case NoSuchFileException missing -> err.println(missing.getFile() + ": no such file");
+                case IOException _ -> err.println(failure.getMessage());
+                default -> failure.printStackTrace(err);
             }
             return failure instanceof IllegalArgumentException ? WRONG_USAGE : FAILED;
         }

@@ -11,20 +11,15 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Result {
     /** The revision in which a command on elements has taken effect, or that a read has seen; otherwise {@link Revision#NONE}. */
     static Revision revisionOf(Result result) {
-        if (result instanceof Written written) {
-            return written.revision();
-        } else if (result instanceof Done done) {
-            return done.revision();
-        } else if (result instanceof Registered registered) {
-            return registered.revision();
-        } else if (result instanceof Deleted deleted) {
-            return deleted.revision();
-        } else if (result instanceof Transacted transacted) {
-            return transacted.revision();
-        } else if (result instanceof Found found) {
-            return found.revision();
-        }
-        return result instanceof Page page ? page.revision() : Revision.NONE;
+        return switch (result) {
+            case Written written -> written.revision();
+            case Done done -> done.revision();
+            case Registered registered -> registered.revision();
+            case Deleted deleted -> deleted.revision();
+            case Transacted transacted -> transacted.revision();
+            case Found found -> found.revision();
+            default -> result instanceof Page page ? page.revision() : Revision.NONE;
+        };
     }
 
     /**

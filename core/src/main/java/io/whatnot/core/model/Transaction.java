@@ -233,7 +233,7 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
     private record Place(int number, Operation.Change change) {
         private static final Comparator<Place> ORDER = Comparator.comparing((Place place) -> place.path())
                 .thenComparing(place -> !place.change.deletes())
-                .thenComparing(Place::number);
+                .thenComparingInt(Place::number);
 
         AbsolutePath path() {
             return change.command.path();

@@ -187,43 +187,50 @@ public final class AccessCodec {
 
     /** Puts a result about users and roles into a message; false if it is about something else. */
     static boolean put(V1.Result.Builder message, Result result) {
-        if (result instanceof Result.Identity identity) {
-            message.setIdentity(V1.Identity.newBuilder()
-                    .setRevision(identity.revision().value())
-                    .setAccessControl(identity.accessControl())
-                    .setUser(identity.user())
-                    .addAllRoles(identity.roles())
-                    .setAdministrator(identity.administrator())
-                    .addAllReadable(identity.readable().stream()
-                            .map(AccessCodec::encode)
-                            .toList()));
-        } else if (result instanceof Result.Users users) {
-            V1.Users.Builder body =
-                    V1.Users.newBuilder().setRevision(users.revision().value()).setMore(users.more());
-            users.users()
-                    .forEach(user -> body.addUsers(V1.UserInfo.newBuilder()
-                            .setName(user.name())
-                            .addAllRoles(user.roles())
-                            .setHasPassword(user.hasPassword())
-                            .setAdministrator(user.administrator())));
-            message.setUsers(body);
-        } else if (result instanceof Result.Roles roles) {
-            V1.Roles.Builder body =
-                    V1.Roles.newBuilder().setRevision(roles.revision().value()).setMore(roles.more());
-            roles.roles().forEach(role -> body.addRoles(encode(role)));
-            message.setRoles(body);
-        } else if (result instanceof Result.Decision decision) {
-            V1.Decision.Builder body = V1.Decision.newBuilder()
-                    .setRevision(decision.revision().value())
-                    .setAllowed(decision.allowed())
-                    .setRole(decision.role());
-            Permission permission = decision.permission();
-            if (permission != null) {
-                body.setPermission(encode(permission));
+        switch (result) {
+            case Result.Identity identity ->
+                message.setIdentity(V1.Identity.newBuilder()
+                        .setRevision(identity.revision().value())
+                        .setAccessControl(identity.accessControl())
+                        .setUser(identity.user())
+                        .addAllRoles(identity.roles())
+                        .setAdministrator(identity.administrator())
+                        .addAllReadable(identity.readable().stream()
+                                .map(AccessCodec::encode)
+                                .toList()));
+            case Result.Users users -> {
+                V1.Users.Builder body = V1.Users.newBuilder()
+                        .setRevision(users.revision().value())
+                        .setMore(users.more());
+                users.users()
+                        .forEach(user -> body.addUsers(V1.UserInfo.newBuilder()
+                                .setName(user.name())
+                                .addAllRoles(user.roles())
+                                .setHasPassword(user.hasPassword())
+                                .setAdministrator(user.administrator())));
+                message.setUsers(body);
             }
-            message.setDecision(body);
-        } else {
-            return false;
+            case Result.Roles roles -> {
+                V1.Roles.Builder body = V1.Roles.newBuilder()
+                        .setRevision(roles.revision().value())
+                        .setMore(roles.more());
+                roles.roles().forEach(role -> body.addRoles(encode(role)));
+                message.setRoles(body);
+            }
+            case Result.Decision decision -> {
+                V1.Decision.Builder body = V1.Decision.newBuilder()
+                        .setRevision(decision.revision().value())
+                        .setAllowed(decision.allowed())
+                        .setRole(decision.role());
+                Permission permission = decision.permission();
+                if (permission != null) {
+                    body.setPermission(encode(permission));
+                }
+                message.setDecision(body);
+            }
+            default -> {
+                return false;
+            }
         }
         return true;
     }

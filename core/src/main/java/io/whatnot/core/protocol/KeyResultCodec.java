@@ -65,28 +65,27 @@ public final class KeyResultCodec {
 
     private static V1.KeyResult encode(KeyResult result) {
         V1.KeyResult.Builder message = V1.KeyResult.newBuilder();
-        if (result instanceof KeyResult.Stored stored) {
-            message.setStored(withRecords(result).setRevision(stored.revision()));
-        } else if (result instanceof KeyResult.Branched branched) {
-            V1.KeyBranched.Builder body = V1.KeyBranched.newBuilder().setConditionsHeld(branched.conditionsHeld());
-            branched.results().forEach(each -> body.addResults(encode(each)));
-            message.setBranched(body);
-        } else if (result instanceof KeyResult.Found found) {
-            message.setFound(withRecords(result)
-                    .setRevision(found.revision())
-                    .setCount(found.count())
-                    .setMore(found.more()));
-        } else if (result instanceof KeyResult.Deleted deleted) {
-            message.setDeleted(
-                    withRecords(result).setRevision(deleted.revision()).setCount(deleted.count()));
-        } else if (result instanceof KeyResult.Alive alive) {
-            message.setAlive(V1.KeyLease.newBuilder().setId(alive.lease()).setTtlSeconds(alive.ttlSeconds()));
-        } else if (result instanceof KeyResult.Done) {
-            message.setDone(true);
-        } else if (result instanceof Problem problem) {
-            message.setProblem(PROBLEMS.indexOf(problem));
-        } else {
-            throw new AssertionError("the result of a query never leaves its node: " + result);
+        switch (result) {
+            case KeyResult.Stored stored ->
+                message.setStored(withRecords(result).setRevision(stored.revision()));
+            case KeyResult.Branched branched -> {
+                V1.KeyBranched.Builder body = V1.KeyBranched.newBuilder().setConditionsHeld(branched.conditionsHeld());
+                branched.results().forEach(each -> body.addResults(encode(each)));
+                message.setBranched(body);
+            }
+            case KeyResult.Found found ->
+                message.setFound(withRecords(result)
+                        .setRevision(found.revision())
+                        .setCount(found.count())
+                        .setMore(found.more()));
+            case KeyResult.Deleted deleted ->
+                message.setDeleted(
+                        withRecords(result).setRevision(deleted.revision()).setCount(deleted.count()));
+            case KeyResult.Alive alive ->
+                message.setAlive(V1.KeyLease.newBuilder().setId(alive.lease()).setTtlSeconds(alive.ttlSeconds()));
+            case KeyResult.Done _ -> message.setDone(true);
+            case Problem problem -> message.setProblem(PROBLEMS.indexOf(problem));
+            default -> throw new AssertionError("the result of a query never leaves its node: " + result);
         }
         return message.build();
     }

@@ -21,64 +21,67 @@ public final class ResultCodec {
     /** The message for a result. */
     public static V1.Result encode(Result result) {
         V1.Result.Builder message = V1.Result.newBuilder();
-        if (result instanceof Result.Refused refused) {
-            message.setRefused(encode(refused));
-        } else if (result instanceof Result.Done done) {
-            message.setDone(V1.Done.newBuilder().setRevision(done.revision().value()));
-        } else if (result instanceof Result.Granted granted) {
-            AbsolutePath pool = granted.pool();
-            message.setGranted(V1.Granted.newBuilder()
-                    .setSession(granted.id().session())
-                    .setSequence(granted.id().sequence())
-                    .setToken(granted.token().value())
-                    .setDeadline(granted.deadlineMillis())
-                    .setCaching(CommonCodec.encode(granted.caching()))
-                    .setPool(pool == null ? "" : pool.toString()));
-        } else if (result instanceof Result.Queued queued) {
-            V1.Queued.Builder body = V1.Queued.newBuilder()
-                    .setSession(queued.id().session())
-                    .setSequence(queued.id().sequence())
-                    .setPosition(queued.position());
-            queued.blockers().forEach(blocker -> body.addBlockers(encode(blocker)));
-            message.setQueued(body);
-        } else if (result instanceof Result.Renewed renewed) {
-            message.setRenewed(V1.Renewed.newBuilder().setDeadline(renewed.deadlineMillis()));
-        } else if (result instanceof Result.Alive alive) {
-            message.setAlive(V1.Alive.newBuilder()
-                    .setDeadline(alive.deadlineMillis())
-                    .setRevision(alive.revision().value()));
-        } else if (result instanceof Result.Reclaimed reclaimed) {
-            V1.Reclaimed.Builder body = V1.Reclaimed.newBuilder().setDeadline(reclaimed.deadlineMillis());
-            reclaimed
-                    .leases()
-                    .forEach(lease -> body.addLeases(V1.ReclaimedLease.newBuilder()
-                            .setSequence(lease.sequence())
-                            .setHeld(lease.held())
-                            .setDeadline(lease.deadlineMillis())));
-            message.setReclaimed(body);
-        } else if (result instanceof Result.Opened opened) {
-            message.setOpened(
-                    V1.Opened.newBuilder().setSession(opened.session()).setDeadline(opened.deadlineMillis()));
-        } else if (result instanceof Result.Written written) {
-            message.setWritten(V1.Written.newBuilder()
-                    .setRevision(written.revision().value())
-                    .setVersion(written.version()));
-        } else if (result instanceof Result.Registered registered) {
-            message.setRegistered(V1.Registered.newBuilder()
-                    .setRevision(registered.revision().value())
-                    .setPath(registered.path().toString()));
-        } else if (result instanceof Result.Deleted deleted) {
-            message.setDeleted(V1.Deleted.newBuilder()
-                    .setRevision(deleted.revision().value())
-                    .setCount(deleted.count()));
-        } else if (result instanceof Result.Transacted transacted) {
-            V1.Transacted.Builder body = V1.Transacted.newBuilder()
-                    .setRevision(transacted.revision().value())
-                    .setSucceeded(transacted.succeeded());
-            transacted.results().forEach(each -> body.addResults(encode(each)));
-            message.setTransacted(body);
-        } else {
-            putRead(message, result);
+        switch (result) {
+            case Result.Refused refused -> message.setRefused(encode(refused));
+            case Result.Done done ->
+                message.setDone(V1.Done.newBuilder().setRevision(done.revision().value()));
+            case Result.Granted granted -> {
+                AbsolutePath pool = granted.pool();
+                message.setGranted(V1.Granted.newBuilder()
+                        .setSession(granted.id().session())
+                        .setSequence(granted.id().sequence())
+                        .setToken(granted.token().value())
+                        .setDeadline(granted.deadlineMillis())
+                        .setCaching(CommonCodec.encode(granted.caching()))
+                        .setPool(pool == null ? "" : pool.toString()));
+            }
+            case Result.Queued queued -> {
+                V1.Queued.Builder body = V1.Queued.newBuilder()
+                        .setSession(queued.id().session())
+                        .setSequence(queued.id().sequence())
+                        .setPosition(queued.position());
+                queued.blockers().forEach(blocker -> body.addBlockers(encode(blocker)));
+                message.setQueued(body);
+            }
+            case Result.Renewed renewed ->
+                message.setRenewed(V1.Renewed.newBuilder().setDeadline(renewed.deadlineMillis()));
+            case Result.Alive alive ->
+                message.setAlive(V1.Alive.newBuilder()
+                        .setDeadline(alive.deadlineMillis())
+                        .setRevision(alive.revision().value()));
+            case Result.Reclaimed reclaimed -> {
+                V1.Reclaimed.Builder body = V1.Reclaimed.newBuilder().setDeadline(reclaimed.deadlineMillis());
+                reclaimed
+                        .leases()
+                        .forEach(lease -> body.addLeases(V1.ReclaimedLease.newBuilder()
+                                .setSequence(lease.sequence())
+                                .setHeld(lease.held())
+                                .setDeadline(lease.deadlineMillis())));
+                message.setReclaimed(body);
+            }
+            case Result.Opened opened ->
+                message.setOpened(
+                        V1.Opened.newBuilder().setSession(opened.session()).setDeadline(opened.deadlineMillis()));
+            case Result.Written written ->
+                message.setWritten(V1.Written.newBuilder()
+                        .setRevision(written.revision().value())
+                        .setVersion(written.version()));
+            case Result.Registered registered ->
+                message.setRegistered(V1.Registered.newBuilder()
+                        .setRevision(registered.revision().value())
+                        .setPath(registered.path().toString()));
+            case Result.Deleted deleted ->
+                message.setDeleted(V1.Deleted.newBuilder()
+                        .setRevision(deleted.revision().value())
+                        .setCount(deleted.count()));
+            case Result.Transacted transacted -> {
+                V1.Transacted.Builder body = V1.Transacted.newBuilder()
+                        .setRevision(transacted.revision().value())
+                        .setSucceeded(transacted.succeeded());
+                transacted.results().forEach(each -> body.addResults(encode(each)));
+                message.setTransacted(body);
+            }
+            default -> putRead(message, result);
         }
         return message.build();
     }

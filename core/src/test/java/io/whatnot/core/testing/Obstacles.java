@@ -29,15 +29,15 @@ final class Obstacles {
 
     /** A target of something in the way, and when that came. */
     private record Spot<C extends WaitGraph.Claim>(C claim, Target target, LeaseId lease, int arrival) {
-        static final Comparator<Spot<?>> BY_STRENGTH = Comparator.comparing(
+        static final Comparator<Spot<?>> BY_STRENGTH = Comparator.comparingInt(
                         (Spot<?> spot) -> spot.target.scope() == Scope.PREFIX ? 0 : 1)
                 .thenComparing(spot -> spot.target.mode());
         static final Comparator<Spot<?>> FROM_THE_ROOT =
                 Comparator.comparing((Spot<?> spot) -> spot.target.path()).thenComparing(BY_STRENGTH);
         static final Comparator<Spot<?>> HELD = FROM_THE_ROOT.thenComparing(Spot::lease);
-        static final Comparator<Spot<?>> IN_LINE = FROM_THE_ROOT.thenComparing(Spot::arrival);
+        static final Comparator<Spot<?>> IN_LINE = FROM_THE_ROOT.thenComparingInt(Spot::arrival);
         static final Comparator<Spot<?>> IN_LINE_BELOW =
-                Comparator.comparing((Spot<?> spot) -> spot.target.mode()).thenComparing(Spot::arrival);
+                Comparator.comparing((Spot<?> spot) -> spot.target.mode()).thenComparingInt(Spot::arrival);
     }
 
     /** How many pairs there are of a target of this and a target of an earlier request in its way, whoever's that is. */

@@ -316,7 +316,7 @@ final class ReferenceElements {
         return all.stream()
                 .filter(element -> element.isAt(namespace, path) || element.isBelow(namespace, path))
                 .filter(element -> !element.path().isRoot())
-                .sorted(Comparator.comparing(
+                .sorted(Comparator.comparingInt(
                                 (ReferenceElement element) -> element.path().depth())
                         .reversed()
                         .thenComparing(ReferenceElement::path))

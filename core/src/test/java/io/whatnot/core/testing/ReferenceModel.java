@@ -129,7 +129,7 @@ public final class ReferenceModel {
     }
 
     private record Due(long atMillis, Kind kind, LeaseId id, String namespace, AbsolutePath path, Runnable fire) {
-        static final Comparator<Due> ORDER = Comparator.comparing(Due::atMillis)
+        static final Comparator<Due> ORDER = Comparator.comparingLong(Due::atMillis)
                 .thenComparing(Due::kind)
                 .thenComparing(Due::id)
                 .thenComparing(Due::namespace)

@@ -54,7 +54,7 @@ final class ReferencePools {
         return all.stream()
                 .filter(pool -> pool.namespace.equals(namespace))
                 .filter(pool -> pool.path.equals(path) || (pool.prefix && path.startsWith(pool.path)))
-                .max(Comparator.comparing(pool -> pool.path.depth()))
+                .max(Comparator.comparingInt(pool -> pool.path.depth()))
                 .orElse(null);
     }
 

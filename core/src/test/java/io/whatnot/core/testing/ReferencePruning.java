@@ -84,7 +84,7 @@ final class ReferencePruning {
     private @Nullable Policy inForce(String namespace, AbsolutePath path) {
         return all.stream()
                 .filter(policy -> policy.namespace.equals(namespace) && path.startsWith(policy.path))
-                .max(Comparator.comparing(policy -> policy.path.depth()))
+                .max(Comparator.comparingInt(policy -> policy.path.depth()))
                 .orElse(null);
     }
 
@@ -274,7 +274,7 @@ final class ReferencePruning {
                         + element.value().size();
             }
         }
-        found.sort(Comparator.comparing(
+        found.sort(Comparator.comparingInt(
                         (ReferenceElement element) -> element.path().depth())
                 .reversed());
         for (ReferenceElement gone : found) {

@@ -176,7 +176,7 @@ final class ReferenceQueries {
     private Result sessions(Query.Sessions query) {
         List<ReferenceSession> rest = model.sessions.all.stream()
                 .filter(session -> session.id > query.after())
-                .sorted(Comparator.comparing(session -> session.id))
+                .sorted(Comparator.comparingLong(session -> session.id))
                 .toList();
         return new Result.Sessions(
                 revision, rest.stream().limit(query.limit()).map(this::view).toList(), rest.size() > query.limit());

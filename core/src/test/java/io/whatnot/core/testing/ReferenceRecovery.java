@@ -86,7 +86,7 @@ final class ReferenceRecovery {
             rejoined.put(voter.voter(), voter);
             if (rejoined.size() > VOTERS_MAX) {
                 rejoined.values().stream()
-                        .min(Comparator.comparing(ClusterCommand.Rejoined::term)
+                        .min(Comparator.comparingLong(ClusterCommand.Rejoined::term)
                                 .thenComparing(ClusterCommand.Rejoined::voter))
                         .ifPresent(oldest -> rejoined.remove(oldest.voter()));
             }
@@ -274,7 +274,7 @@ final class ReferenceRecovery {
             session = new ReferenceSession(
                     reclaim.session(), reclaim.secret(), reclaim.name(), reclaim.ttlMillis(), model.now);
             model.sessions.all.add(session);
-            model.sessions.all.sort(Comparator.comparing(each -> each.id));
+            model.sessions.all.sort(Comparator.comparingLong(each -> each.id));
             noteTtl(reclaim.ttlMillis());
         }
         List<Result.ReclaimedLease> leases = new ArrayList<>();

@@ -63,7 +63,7 @@ final class ReferenceSessions {
         model.locks.withdraw(request -> request.id().session() == session.id);
         model.elements.all.stream()
                 .filter(element -> element.ephemeralSession() == session.id)
-                .sorted(Comparator.comparing(
+                .sorted(Comparator.comparingInt(
                                 (ReferenceElement element) -> element.path().depth())
                         .reversed()
                         .thenComparing(ReferenceElement::namespace)

@@ -44,7 +44,7 @@ final class AuditFile implements AutoCloseable {
             Files.createDirectories(folder);
         }
         files = new FileHandler(path.toString().replace("%", "%%") + ".%g", FILE_BYTES_MAX, FILES_MAX, true) {
-            /** Called for the first file and after each rotation, before anything is written. */
+            /* Called for the first file and after each rotation, before anything is written. */
             @Override
             protected synchronized void setOutputStream(OutputStream stream) {
                 keepToOwnUser(Path.of(path + ".0"));

@@ -73,7 +73,7 @@ public final class CacheTransaction implements CacheScope {
         } else if (loads.getOrDefault(cache, Map.of()).size() >= LOADS_MAX) {
             cache.discard(miss, Obstacle.TOO_MANY);
         } else {
-            loads.computeIfAbsent(cache, unused -> new HashMap<>()).put(key, new Loaded<>(cache, miss, value.get()));
+            loads.computeIfAbsent(cache, _ -> new HashMap<>()).put(key, new Loaded<>(cache, miss, value.get()));
         }
     }
 

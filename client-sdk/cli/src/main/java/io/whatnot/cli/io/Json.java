@@ -50,34 +50,32 @@ public final class Json {
     }
 
     private static void write(JsonGenerator json, Object view) {
-        if (view instanceof Boolean truth) {
-            json.writeBoolean(truth);
-        } else if (view instanceof Long || view instanceof Integer) {
-            json.writeNumber(((Number) view).longValue());
-        } else if (view instanceof Double number) {
-            json.writeNumber(number);
-        } else if (view instanceof Revision revision) {
-            json.writeNumber(revision.value());
-        } else if (view instanceof Token token) {
-            json.writeNumber(token.value());
-        } else if (view instanceof Value value) {
-            write(json, value);
-        } else if (view instanceof Collection<?> all) {
-            json.writeStartArray();
-            all.forEach(each -> write(json, each));
-            json.writeEndArray();
-        } else if (view instanceof Map<?, ?> all) {
-            json.writeStartObject();
-            all.forEach((name, value) -> property(json, String.valueOf(name), value));
-            json.writeEndObject();
-        } else if (view instanceof Record record && !(view instanceof LeaseId)) {
-            json.writeStartObject();
-            for (RecordComponent component : record.getClass().getRecordComponents()) {
-                property(json, component.getName(), read(record, component));
+        switch (view) {
+            case Boolean truth -> json.writeBoolean(truth);
+            case Long _, Integer _ -> json.writeNumber(((Number) view).longValue());
+            case Double number -> json.writeNumber(number);
+            case Revision revision -> json.writeNumber(revision.value());
+            case Token token -> json.writeNumber(token.value());
+            case Value value -> write(json, value);
+            case Collection<?> all -> {
+                json.writeStartArray();
+                all.forEach(each -> write(json, each));
+                json.writeEndArray();
             }
-            json.writeEndObject();
-        } else {
-            json.writeString(view.toString());
+            case Map<?, ?> all -> {
+                json.writeStartObject();
+                all.forEach((name, value) -> property(json, String.valueOf(name), value));
+                json.writeEndObject();
+            }
+            case Record record
+            when !(view instanceof LeaseId) -> {
+                json.writeStartObject();
+                for (RecordComponent component : record.getClass().getRecordComponents()) {
+                    property(json, component.getName(), read(record, component));
+                }
+                json.writeEndObject();
+            }
+            default -> json.writeString(view.toString());
         }
     }
 

@@ -242,7 +242,7 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
                     all.beans.getBeanProvider(TableCaches.class).getIfAvailable();
             String application = CacheDeclaration.applicationOf(all.environment, all.beans);
             return new Host() {
-                /** Spring Data opens a session while it builds a repository, and the client may need a bean that waits for that repository. */
+                /* Spring Data opens a session while it builds a repository, and the client may need a bean that waits for that repository. */
                 @Override
                 public boolean hasStarted() {
                     return all.hasStarted.get();

@@ -68,14 +68,11 @@ final class BackupLine {
         try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
             json.writeStartObject();
             properties.forEach((name, value) -> {
-                if (value instanceof Boolean truth) {
-                    json.writeBooleanProperty(name, truth);
-                } else if (value instanceof byte[] bytes) {
-                    json.writeBinaryProperty(name, bytes);
-                } else if (value instanceof Number number) {
-                    json.writeNumberProperty(name, number.longValue());
-                } else {
-                    json.writeStringProperty(name, value.toString());
+                switch (value) {
+                    case Boolean truth -> json.writeBooleanProperty(name, truth);
+                    case byte[] bytes -> json.writeBinaryProperty(name, bytes);
+                    case Number number -> json.writeNumberProperty(name, number.longValue());
+                    default -> json.writeStringProperty(name, value.toString());
                 }
             });
             json.writeEndObject();
@@ -97,14 +94,12 @@ final class BackupLine {
             while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = json.currentName();
                 JsonToken token = json.nextToken();
-                if (token == JsonToken.VALUE_STRING) {
-                    parsed.with(name, json.getString());
-                } else if (token == JsonToken.VALUE_NUMBER_INT) {
-                    parsed.with(name, json.getLongValue());
-                } else if (token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE) {
-                    parsed.with(name, token == JsonToken.VALUE_TRUE);
-                } else {
-                    throw new IllegalArgumentException(name + " can't be null, a fraction, a list or an object");
+                switch (token) {
+                    case VALUE_STRING -> parsed.with(name, json.getString());
+                    case VALUE_NUMBER_INT -> parsed.with(name, json.getLongValue());
+                    case VALUE_TRUE, VALUE_FALSE -> parsed.with(name, token == JsonToken.VALUE_TRUE);
+                    default ->
+                        throw new IllegalArgumentException(name + " can't be null, a fraction, a list or an object");
                 }
             }
             if (json.nextToken() != null) {

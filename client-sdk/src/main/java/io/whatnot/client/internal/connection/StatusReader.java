@@ -38,8 +38,8 @@ public final class StatusReader {
 
     private static final Comparator<V1.StatusReply> FURTHER = Comparator.comparing(
                     (V1.StatusReply status) -> status.getRole().equals("leader"))
-            .thenComparing(V1.StatusReply::getTerm)
-            .thenComparing(V1.StatusReply::getAppliedIndex);
+            .thenComparingLong(V1.StatusReply::getTerm)
+            .thenComparingLong(V1.StatusReply::getAppliedIndex);
 
     /** The upper limit of the wait for a status. */
     private static final long WAIT_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);

@@ -192,34 +192,41 @@ final class LeaseTicket implements CommandCall.Tracker {
 
     private void heard(Result result) {
         ClientSession session = call().session();
-        if (result instanceof Result.Queued position) {
-            if (state == State.ASKING) {
-                receiver.queued(new QueuePosition(position.position(), position.blockers()));
+        switch (result) {
+            case Result.Queued position -> {
+                if (state == State.ASKING) {
+                    receiver.queued(new QueuePosition(position.position(), position.blockers()));
+                }
+                queued();
             }
-            queued();
-        } else if (result instanceof Result.Granted && session.state() == ClientSession.State.RECLAIMING) {
-            // The grant is from an old epoch, and another client may hold the lease now. The request will be repeated.
-            queued();
-        } else if (result instanceof Result.Granted grant
-                && grant.id().equals(new LeaseId(session.id(), call().sequence()))) {
-            done();
-            ClientLease lease = acquire.isClaim()
-                    ? new ClientClaim(keeper, session, acquire, owner, grant)
-                    : new ClientLease(keeper, session, acquire, owner, grant);
-            keeper.add(lease);
-            receiver.granted(lease);
-            lease.watchTtl();
-        } else if (result instanceof Refused refused && refused.code() == ErrorCode.STALE_REQUEST) {
-            // The cluster lost the queued request but knows that its sequence number was used. Ask with a new one.
-            state = State.ASKING;
-            timer.stop();
-            askIn(session);
-        } else if (result instanceof Refused refused) {
-            done();
-            session.acknowledge(call().sequence());
-            receiver.refused(refused);
-        } else {
-            failed(Errors.unexpected(result));
+            case Result.Granted _
+            when session.state() == ClientSession.State.RECLAIMING ->
+                // The grant is from an old epoch, and another client may hold the lease now. The request will be
+                // repeated.
+                queued();
+            case Result.Granted grant
+            when grant.id().equals(new LeaseId(session.id(), call().sequence())) -> {
+                done();
+                ClientLease lease = acquire.isClaim()
+                        ? new ClientClaim(keeper, session, acquire, owner, grant)
+                        : new ClientLease(keeper, session, acquire, owner, grant);
+                keeper.add(lease);
+                receiver.granted(lease);
+                lease.watchTtl();
+            }
+            case Refused refused
+            when refused.code() == ErrorCode.STALE_REQUEST -> {
+                // The cluster lost the queued request but knows that its sequence number was used. Ask with a new one.
+                state = State.ASKING;
+                timer.stop();
+                askIn(session);
+            }
+            case Refused refused -> {
+                done();
+                session.acknowledge(call().sequence());
+                receiver.refused(refused);
+            }
+            default -> failed(Errors.unexpected(result));
         }
     }
 

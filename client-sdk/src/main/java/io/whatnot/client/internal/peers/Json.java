@@ -94,18 +94,19 @@ record Json(String text, Map<String, Json> properties, List<Json> items) {
     }
 
     private static void write(Object value, JsonGenerator generator) {
-        if (value instanceof Map<?, ?> object) {
-            generator.writeStartObject();
-            object.forEach((name, each) -> write(each, generator.writeName(name.toString())));
-            generator.writeEndObject();
-        } else if (value instanceof List<?> list) {
-            generator.writeStartArray();
-            list.forEach(each -> write(each, generator));
-            generator.writeEndArray();
-        } else if (value instanceof Boolean flag) {
-            generator.writeBoolean(flag);
-        } else {
-            generator.writeString(value.toString());
+        switch (value) {
+            case Map<?, ?> object -> {
+                generator.writeStartObject();
+                object.forEach((name, each) -> write(each, generator.writeName(name.toString())));
+                generator.writeEndObject();
+            }
+            case List<?> list -> {
+                generator.writeStartArray();
+                list.forEach(each -> write(each, generator));
+                generator.writeEndArray();
+            }
+            case Boolean flag -> generator.writeBoolean(flag);
+            default -> generator.writeString(value.toString());
         }
     }
 

@@ -88,7 +88,7 @@ public final class PutAgain implements KeptElement {
         ClientContext context = recipes.client;
         PutAgain kept = context.lock().get(() -> new PutAgain(recipes, namespace, path, value, session));
         context.lock().run(() -> recipes.keptWatches.add(kept));
-        return ClientFuture.of(kept.started, context.callbacks(), kept::close, unused -> kept.close());
+        return ClientFuture.of(kept.started, context.callbacks(), kept::close, _ -> kept.close());
     }
 
     /** Begins, or puts again. */

@@ -87,7 +87,7 @@ public final class SharedRateLimiter implements RateLimiter {
                 caller.granted.thenApply(answer),
                 context.callbacks(),
                 () -> context.lock().run(() -> caller.answer(false)),
-                unused -> {});
+                _ -> {});
     }
 
     @Override

@@ -91,7 +91,7 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
                 cache.close();
             }
         });
-        return ClientFuture.of(loaded, context.callbacks(), cache::close, unused -> cache.close());
+        return ClientFuture.of(loaded, context.callbacks(), cache::close, _ -> cache.close());
     }
 
     // ---- reading

@@ -99,15 +99,16 @@ final class TtlSharing {
     private Answer.Sink guardSession(SessionCommand command, Answer.Sink sink) {
         return answer -> {
             Result result = answer.result();
-            if (result instanceof Result.Alive alive) {
-                sink.answer(limited(answer, alive.deadlineMillis()));
-            } else if (result instanceof Result.Reclaimed reclaimed) {
-                storedTtl.whenStored(() -> sink.answer(limited(answer, reclaimed.deadlineMillis())));
-            } else if (result instanceof Result.Opened opened && command instanceof SessionCommand.Open open) {
-                Runnable send = () -> sink.answer(limited(answer, opened.deadlineMillis()));
-                storedTtl.whenStored(() -> whenShared(new Held(open.ttlMillis(), send)));
-            } else {
-                sink.answer(shown(answer));
+            switch (result) {
+                case Result.Alive alive -> sink.answer(limited(answer, alive.deadlineMillis()));
+                case Result.Reclaimed reclaimed ->
+                    storedTtl.whenStored(() -> sink.answer(limited(answer, reclaimed.deadlineMillis())));
+                case Result.Opened opened
+                when command instanceof SessionCommand.Open open -> {
+                    Runnable send = () -> sink.answer(limited(answer, opened.deadlineMillis()));
+                    storedTtl.whenStored(() -> whenShared(new Held(open.ttlMillis(), send)));
+                }
+                default -> sink.answer(shown(answer));
             }
         };
     }

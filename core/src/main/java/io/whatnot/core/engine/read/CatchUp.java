@@ -77,7 +77,7 @@ public final class CatchUp {
 
             private final AtomicBoolean failed = new AtomicBoolean();
 
-            /** Retries only once, even if called repeatedly: multiplying retries would exhaust memory. */
+            /* Retries only once, even if called repeatedly: multiplying retries would exhaust memory. */
             @Override
             public void failed(String why) {
                 if (failed.compareAndSet(false, true)) {

@@ -209,7 +209,7 @@ final class WaitSearch {
 
     /** Drops the queue edges of requests that may overtake, then records which requests wait for the requester. */
     private void resolveQueueEdges() {
-        unresolved.sort(Comparator.comparing(Node::arrival));
+        unresolved.sort(Comparator.comparingLong(Node::arrival));
         for (Node node : unresolved) {
             Owner owner = node.request.owner();
             if (!node.ahead.isEmpty() && blockedByOwner.containsKey(owner)) {

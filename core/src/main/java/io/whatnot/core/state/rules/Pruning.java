@@ -101,9 +101,9 @@ public final class Pruning {
 
     private static void prune(Step step, String namespace, List<Elements.Placed> idle) {
         List<Elements.Placed> deepestFirst = new ArrayList<>(idle);
-        deepestFirst.sort(
-                Comparator.comparing((Elements.Placed placed) -> placed.path().depth())
-                        .reversed());
+        deepestFirst.sort(Comparator.comparingInt(
+                        (Elements.Placed placed) -> placed.path().depth())
+                .reversed());
         for (Elements.Placed gone : deepestFirst) {
             step.state.elements.remove(namespace, gone.path());
             Registrations.forget(step.state, namespace, gone.path(), gone.element());

@@ -339,7 +339,7 @@ public final class Elements {
         }
         below(namespace, path, true, path).forEachRemaining(removed::add);
         removed.sort(
-                Comparator.comparing((Placed placed) -> placed.path.depth()).reversed());
+                Comparator.comparingInt((Placed placed) -> placed.path.depth()).reversed());
 
         Tree tree = editable(namespace);
         if (path.isRoot()) {

@@ -196,9 +196,9 @@ final class ReferenceKeys {
                 in(get.range(), Objects.requireNonNull(copies.floorEntry(at)).getValue());
         Comparator<KeyRecord> order = switch (get.order().field()) {
             case KEY -> Comparator.comparing(KeyRecord::key);
-            case VERSION -> Comparator.comparing(KeyRecord::version);
-            case CREATE_REVISION -> Comparator.comparing(KeyRecord::createRevision);
-            case MOD_REVISION -> Comparator.comparing(KeyRecord::modRevision);
+            case VERSION -> Comparator.comparingLong(KeyRecord::version);
+            case CREATE_REVISION -> Comparator.comparingLong(KeyRecord::createRevision);
+            case MOD_REVISION -> Comparator.comparingLong(KeyRecord::modRevision);
             case VALUE -> Comparator.comparing(record -> record.value().bytes(), Arrays::compareUnsigned);
         };
         Bounds bounds = get.bounds();

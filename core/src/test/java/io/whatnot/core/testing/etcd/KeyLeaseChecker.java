@@ -56,7 +56,7 @@ final class KeyLeaseChecker {
     }
 
     private Lease lease(long id) {
-        return leases.computeIfAbsent(id, unused -> new Lease());
+        return leases.computeIfAbsent(id, _ -> new Lease());
     }
 
     private void note(Call call) {

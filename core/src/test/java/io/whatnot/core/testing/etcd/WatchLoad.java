@@ -124,18 +124,19 @@ final class WatchLoad {
             }
             heardNanos = stage.now();
             log.told().add(new Journal.Told(heardNanos, news));
-            if (news instanceof WatchNews.Created created) {
-                position = position == 0 ? created.revision() : position;
-            } else if (news instanceof WatchNews.Reached reached) {
-                position = Math.max(position, reached.revision());
-                if (timeline != null) {
-                    timeline.reached(reached.revision(), reached.events());
+            switch (news) {
+                case WatchNews.Created created -> position = position == 0 ? created.revision() : position;
+                case WatchNews.Reached reached -> {
+                    position = Math.max(position, reached.revision());
+                    if (timeline != null) {
+                        timeline.reached(reached.revision(), reached.events());
+                    }
                 }
-            } else if (news instanceof WatchNews.Compacted compacted) {
-                end(() -> begin(compacted.oldestRevision()));
-            } else {
-                stage.failed(() -> log + " is told " + news);
-                end(Leg::new);
+                case WatchNews.Compacted compacted -> end(() -> begin(compacted.oldestRevision()));
+                default -> {
+                    stage.failed(() -> log + " is told " + news);
+                    end(Leg::new);
+                }
             }
         }
 

@@ -71,16 +71,12 @@ final class Layouts {
     }
 
     private static void responseOp(KeyResult result, Fields fields) {
-        int field;
-        if (result instanceof Stored) {
-            field = ResponseOp.RESPONSE_PUT_FIELD_NUMBER;
-        } else if (result instanceof Found) {
-            field = ResponseOp.RESPONSE_RANGE_FIELD_NUMBER;
-        } else if (result instanceof Deleted) {
-            field = ResponseOp.RESPONSE_DELETE_RANGE_FIELD_NUMBER;
-        } else {
-            field = ResponseOp.RESPONSE_TXN_FIELD_NUMBER;
-        }
+        int field = switch (result) {
+            case Stored _ -> ResponseOp.RESPONSE_PUT_FIELD_NUMBER;
+            case Found _ -> ResponseOp.RESPONSE_RANGE_FIELD_NUMBER;
+            case Deleted _ -> ResponseOp.RESPONSE_DELETE_RANGE_FIELD_NUMBER;
+            default -> ResponseOp.RESPONSE_TXN_FIELD_NUMBER;
+        };
         fields.message(field, Layouts::nestedReply, result);
     }
 

@@ -54,9 +54,7 @@ final class ModuleNamesTest {
             ModuleDescriptor module =
                     ModuleFinder.of(jar).findAll().iterator().next().descriptor();
             for (String name : module.packages()) {
-                modulesByPackage
-                        .computeIfAbsent(name, unused -> new ArrayList<>())
-                        .add(module.name());
+                modulesByPackage.computeIfAbsent(name, _ -> new ArrayList<>()).add(module.name());
             }
         }
         assertThat(modulesByPackage).containsKey("io.whatnot.client");

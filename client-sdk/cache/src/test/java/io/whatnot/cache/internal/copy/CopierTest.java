@@ -172,23 +172,19 @@ final class CopierTest {
     }
 
     private static String show(Object value) {
-        if (value instanceof Collection<?> parts) {
-            return (value instanceof Set ? "set" : "")
-                    + parts.stream().map(CopierTest::show).toList();
-        } else if (value instanceof Map<?, ?> map) {
-            return "map" + show(map.keySet()) + show(map.values());
-        } else if (value instanceof Object[] parts) {
-            return "array" + show(Arrays.asList(parts));
-        } else if (value instanceof Bean bean) {
-            return "bean" + show(List.of(bean.part, bean.derived));
-        } else if (value instanceof Pair pair) {
-            return "pair" + show(List.of(pair.first, pair.second));
-        } else if (value instanceof Defensive defensive) {
-            return "defensive" + show(defensive.parts);
-        } else if (value instanceof Optional<?> optional) {
-            return "optional " + show(optional.get());
-        }
-        return value instanceof byte[] bytes ? Arrays.toString(bytes) : String.valueOf(value);
+        return switch (value) {
+            case Collection<?> parts ->
+                (value instanceof Set ? "set" : "")
+                        + parts.stream().map(CopierTest::show).toList();
+            case Map<?, ?> map -> "map" + show(map.keySet()) + show(map.values());
+            case Object[] parts -> "array" + show(Arrays.asList(parts));
+            case Bean bean -> "bean" + show(List.of(bean.part, bean.derived));
+            case Pair pair -> "pair" + show(List.of(pair.first, pair.second));
+            case Defensive defensive -> "defensive" + show(defensive.parts);
+            case Optional<?> optional -> "optional " + show(optional.get());
+            case byte[] bytes -> Arrays.toString(bytes);
+            case null, default -> String.valueOf(value);
+        };
     }
 
     @Test

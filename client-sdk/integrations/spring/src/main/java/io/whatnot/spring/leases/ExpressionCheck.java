@@ -27,23 +27,25 @@ record ExpressionCheck(Arguments arguments, TypeLocator types, BeanFactory beans
     /** Checks a part of an expression. Returns its type; null if that is unknown. */
     @Nullable
     Class<?> typeOf(SpelNode node) {
-        if (node instanceof VariableReference) {
-            return known(arguments.typeOf(node.toStringAST().substring(1)).toClass());
-        } else if (node instanceof CompoundExpression) {
-            Class<?> type = typeOf(node.getChild(0));
-            for (int i = 1; i < node.getChildCount(); i++) {
-                type = typeOfMember(type, node.getChild(i));
+        switch (node) {
+            case VariableReference _ -> {
+                return known(arguments.typeOf(node.toStringAST().substring(1)).toClass());
             }
-            return type;
-        } else if (node instanceof PropertyOrFieldReference || node instanceof MethodReference) {
-            throw new IllegalArgumentException(
-                    "\"" + node.toStringAST() + "\" belongs to no object. An argument begins with #, as in #{#id}");
-        } else if (node instanceof BeanReference bean && !beans.containsBean(bean.getName())) {
-            throw new IllegalArgumentException("there is no bean " + node.toStringAST());
-        } else if (node instanceof TypeReference) {
-            types.findType(node.getChild(0).toStringAST());
-        } else {
-            checkChildren(node);
+            case CompoundExpression _ -> {
+                Class<?> type = typeOf(node.getChild(0));
+                for (int i = 1; i < node.getChildCount(); i++) {
+                    type = typeOfMember(type, node.getChild(i));
+                }
+                return type;
+            }
+            case PropertyOrFieldReference _, MethodReference _ ->
+                throw new IllegalArgumentException(
+                        "\"" + node.toStringAST() + "\" belongs to no object. An argument begins with #, as in #{#id}");
+            case BeanReference bean
+            when !beans.containsBean(bean.getName()) ->
+                throw new IllegalArgumentException("there is no bean " + node.toStringAST());
+            case TypeReference _ -> types.findType(node.getChild(0).toStringAST());
+            default -> checkChildren(node);
         }
         return null;
     }

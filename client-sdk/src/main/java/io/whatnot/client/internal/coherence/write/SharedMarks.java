@@ -132,7 +132,7 @@ final class SharedMarks {
                 return permanent;
             }
         }
-        return groupsByWriter.computeIfAbsent(writer, unused -> new HashSet<>());
+        return groupsByWriter.computeIfAbsent(writer, _ -> new HashSet<>());
     }
 
     private void warnOfLimit() {

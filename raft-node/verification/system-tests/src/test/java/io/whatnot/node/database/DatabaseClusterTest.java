@@ -379,7 +379,7 @@ final class DatabaseClusterTest {
         fence = Duration.ofMinutes(10);
         for (int i = 1; i <= 3; i++) {
             List<String> free = FreePorts.endpoints(host, 2).stream()
-                    .sorted(Comparator.comparing(Endpoints::port))
+                    .sorted(Comparator.comparingInt(Endpoints::port))
                     .toList();
             String address = free.get(1) + "/" + Endpoints.port(free.get(0));
             Instance instance = start(

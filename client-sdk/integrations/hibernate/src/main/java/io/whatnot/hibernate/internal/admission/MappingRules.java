@@ -280,39 +280,49 @@ final class MappingRules {
 
     /** @param followsTargets whether a write of the tables of a referenced entity, or of a subquery, drops the entry */
     private Stream<Finding> ofValue(Value value, String place, boolean followsTargets) {
-        if (value instanceof BasicValue basic) {
-            return Stream.concat(
-                    ofBasic(basic, place),
-                    followsTargets && isFollowedFormula(basic) ? Stream.empty() : ofColumns(value, place));
-        } else if (value instanceof Component embedded) {
-            if (embedded.getType() instanceof UserComponentType<?> custom
-                    && !Serializable.class.isAssignableFrom(custom.getReturnedClass())) {
-                return when(true, Refusal.NOT_SERIALIZABLE, place);
+        switch (value) {
+            case BasicValue basic -> {
+                return Stream.concat(
+                        ofBasic(basic, place),
+                        followsTargets && isFollowedFormula(basic) ? Stream.empty() : ofColumns(value, place));
             }
-            return Stream.concat(
-                    when(
-                            isGroupOfOwner(embedded)
-                                    || embedded.isDynamic()
-                                    || embedded.isPolymorphic()
-                                    || embedded.getAggregateColumn() != null,
-                            Refusal.UNKNOWN_MAPPING,
-                            place),
-                    ofProperties(embedded.getProperties(), place, followsTargets));
-        } else if (value instanceof ManyToOne reference) {
-            RootClass target = mapping.getEntityBinding(reference.getReferencedEntityName())
-                    .getRootClass();
-            boolean canBeHidden = reference.isIgnoreNotFound() || isRestricted(target);
-            return Stream.of(
-                            when(!reference.isReferenceToPrimaryKey(), Refusal.UNIQUE_KEY, place),
-                            when(canBeHidden && !followsTargets, Refusal.UNKNOWN_MAPPING, place),
-                            ofSql(target.getWhere(), place),
-                            ofColumns(value, place))
-                    .flatMap(findings -> findings);
-        } else if (value instanceof Collection collection && collection.isArray()) {
-            return when(true, Refusal.ARRAY, place);
+            case Component embedded -> {
+                if (embedded.getType() instanceof UserComponentType<?> custom
+                        && !Serializable.class.isAssignableFrom(custom.getReturnedClass())) {
+                    return when(true, Refusal.NOT_SERIALIZABLE, place);
+                }
+                return Stream.concat(
+                        when(
+                                isGroupOfOwner(embedded)
+                                        || embedded.isDynamic()
+                                        || embedded.isPolymorphic()
+                                        || embedded.getAggregateColumn() != null,
+                                Refusal.UNKNOWN_MAPPING,
+                                place),
+                        ofProperties(embedded.getProperties(), place, followsTargets));
+            }
+            case ManyToOne reference -> {
+                RootClass target = mapping.getEntityBinding(reference.getReferencedEntityName())
+                        .getRootClass();
+                boolean canBeHidden = reference.isIgnoreNotFound() || isRestricted(target);
+                return Stream.of(
+                                when(!reference.isReferenceToPrimaryKey(), Refusal.UNIQUE_KEY, place),
+                                when(canBeHidden && !followsTargets, Refusal.UNKNOWN_MAPPING, place),
+                                ofSql(target.getWhere(), place),
+                                ofColumns(value, place))
+                        .flatMap(findings -> findings);
+            }
+            case Collection collection
+            when collection.isArray() -> {
+                return when(true, Refusal.ARRAY, place);
+            }
+            default -> {
+                return when(
+                        !(value instanceof OneToOne || value instanceof Collection), Refusal.UNKNOWN_MAPPING, place);
+            }
         }
         // An entry has nothing of these two. Hibernate loads them when it needs them.
-        return when(!(value instanceof OneToOne || value instanceof Collection), Refusal.UNKNOWN_MAPPING, place);
+
     }
 
     /** The element {@code properties} of an XML mapping. A hit can leave its attributes empty. */

@@ -101,22 +101,14 @@ public final class Hashes {
     }
 
     private static String textOf(@Nullable Object id) {
-        if (id instanceof Long
-                || id instanceof Integer
-                || id instanceof Short
-                || id instanceof BigInteger
-                || id instanceof UUID
-                || id instanceof LocalDate) {
-            return id.toString();
-        } else if (id instanceof String || id instanceof Character) {
-            return Collations.plain(id.toString());
-        } else if (id instanceof Object[] parts) {
-            return Arrays.stream(parts).map(Hashes::textOf).collect(Collectors.joining(","));
-        } else if (id instanceof BigDecimal number) {
-            return number.stripTrailingZeros().toString();
-        } else if (id instanceof byte[] bytes) {
-            return HexFormat.of().formatHex(bytes);
-        }
-        return id instanceof Enum<?> constant ? constant.name() : "";
+        return switch (id) {
+            case Long _, Integer _, Short _, BigInteger _, UUID _, LocalDate _ -> id.toString();
+            case String _, Character _ -> Collations.plain(id.toString());
+            case Object[] parts -> Arrays.stream(parts).map(Hashes::textOf).collect(Collectors.joining(","));
+            case BigDecimal number -> number.stripTrailingZeros().toString();
+            case byte[] bytes -> HexFormat.of().formatHex(bytes);
+            case Enum<?> constant -> constant.name();
+            case null, default -> "";
+        };
     }
 }

@@ -75,45 +75,55 @@ final class AllowedDifferences {
     }
 
     private static Message comparablePart(Message message) {
-        if (message instanceof ResponseHeader header) {
-            return header.toBuilder()
-                    .setClusterId(presence(header.getClusterId()))
-                    .setMemberId(presence(header.getMemberId()))
-                    .setRaftTerm(presence(header.getRaftTerm()))
-                    .build();
-        } else if (message instanceof LeaseGrantResponse grant && !LeaseRequests.isChosenByClient(grant.getID())) {
-            return grant.toBuilder().setID(Long.signum(grant.getID())).build();
-        } else if (message instanceof LeaseTimeToLiveResponse lease) {
-            boolean runs = lease.getTTL() > 0 && lease.getTTL() <= lease.getGrantedTTL();
-            return lease.toBuilder()
-                    .setTTL(runs ? lease.getGrantedTTL() : lease.getTTL())
-                    .clearKeys()
-                    .addAllKeys(lease.getKeysList().stream()
-                            .sorted(ByteString.unsignedLexicographicalComparator())
-                            .toList())
-                    .build();
-        } else if (message instanceof LeaseLeasesResponse leases) {
-            return leases.toBuilder()
-                    .clearLeases()
-                    .addAllLeases(leases.getLeasesList().stream()
-                            .filter(lease -> LeaseRequests.isLasting(lease.getID()))
-                            .sorted(Comparator.comparingLong(LeaseStatus::getID))
-                            .toList())
-                    .build();
-        } else if (message instanceof StatusResponse status) {
-            return status.toBuilder()
-                    .clearVersion()
-                    .clearDbSize()
-                    .clearDbSizeInUse()
-                    .setLeader(presence(status.getLeader()))
-                    .setRaftIndex(presence(status.getRaftIndex()))
-                    .setRaftAppliedIndex(presence(status.getRaftAppliedIndex()))
-                    .setRaftTerm(presence(status.getRaftTerm()))
-                    .build();
-        } else if (message instanceof MemberListResponse members) {
-            return members.toBuilder().clearMembers().build();
+        switch (message) {
+            case ResponseHeader header -> {
+                return header.toBuilder()
+                        .setClusterId(presence(header.getClusterId()))
+                        .setMemberId(presence(header.getMemberId()))
+                        .setRaftTerm(presence(header.getRaftTerm()))
+                        .build();
+            }
+            case LeaseGrantResponse grant
+            when !LeaseRequests.isChosenByClient(grant.getID()) -> {
+                return grant.toBuilder().setID(Long.signum(grant.getID())).build();
+            }
+            case LeaseTimeToLiveResponse lease -> {
+                boolean runs = lease.getTTL() > 0 && lease.getTTL() <= lease.getGrantedTTL();
+                return lease.toBuilder()
+                        .setTTL(runs ? lease.getGrantedTTL() : lease.getTTL())
+                        .clearKeys()
+                        .addAllKeys(lease.getKeysList().stream()
+                                .sorted(ByteString.unsignedLexicographicalComparator())
+                                .toList())
+                        .build();
+            }
+            case LeaseLeasesResponse leases -> {
+                return leases.toBuilder()
+                        .clearLeases()
+                        .addAllLeases(leases.getLeasesList().stream()
+                                .filter(lease -> LeaseRequests.isLasting(lease.getID()))
+                                .sorted(Comparator.comparingLong(LeaseStatus::getID))
+                                .toList())
+                        .build();
+            }
+            case StatusResponse status -> {
+                return status.toBuilder()
+                        .clearVersion()
+                        .clearDbSize()
+                        .clearDbSizeInUse()
+                        .setLeader(presence(status.getLeader()))
+                        .setRaftIndex(presence(status.getRaftIndex()))
+                        .setRaftAppliedIndex(presence(status.getRaftAppliedIndex()))
+                        .setRaftTerm(presence(status.getRaftTerm()))
+                        .build();
+            }
+            case MemberListResponse members -> {
+                return members.toBuilder().clearMembers().build();
+            }
+            default -> {
+                return message;
+            }
         }
-        return message;
     }
 
     private static long presence(long number) {

@@ -77,7 +77,7 @@ final class ClientProcess {
             begin(vanishing::write, 10_000);
             RateLoad rates = new RateLoad(client);
             begin(rates, 1);
-            begin(unused -> objects.openMissing(), 500);
+            begin(_ -> objects.openMissing(), 500);
             objects.addManagers(List.of(writer, holder, watcher, waiter, other));
             objects.addManagers(rates.managers());
             for (String line = in.readLine(); line != null; line = in.readLine()) {

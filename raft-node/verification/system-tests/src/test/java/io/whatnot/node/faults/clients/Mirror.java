@@ -98,14 +98,15 @@ final class Mirror {
         Content before = contents.get(event.path());
         long version = before == null ? 0 : before.version;
         Change change = event.change();
-        if (change == Change.ADDED) {
-            require(before == null && event.version() == 1, () -> event + " though there was " + before);
-        } else if (change == Change.EDITED) {
-            require(before != null && event.version() == version + 1, () -> event + " though there was " + before);
-        } else if (change == Change.DELETED) {
-            require(before != null && event.version() == version, () -> event + " though there was " + before);
-        } else {
-            return; // nothing is locked here
+        switch (change) {
+            case ADDED -> require(before == null && event.version() == 1, () -> event + " though there was " + before);
+            case EDITED ->
+                require(before != null && event.version() == version + 1, () -> event + " though there was " + before);
+            case DELETED ->
+                require(before != null && event.version() == version, () -> event + " though there was " + before);
+            default -> {
+                return; // nothing is locked here
+            }
         }
         if (change == Change.DELETED) {
             contents.remove(event.path());

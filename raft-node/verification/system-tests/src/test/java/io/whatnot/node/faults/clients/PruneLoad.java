@@ -10,7 +10,6 @@ import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementView;
-import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.PruneView;
 import io.whatnot.core.model.Value;
 import java.time.Duration;
@@ -172,15 +171,13 @@ public final class PruneLoad implements Load {
     }
 
     private void refused(long id, WhatnotException e) {
-        if (e.code() == ErrorCode.NO_SUCH_ELEMENT) {
-            client.history().answer(id, "absent");
-        } else if (e.code() == ErrorCode.ELEMENT_EXISTS) {
-            client.history().answer(id, "present");
-        } else if (e.code() == ErrorCode.UNSUPPORTED) {
-            // The cluster was founded anew, and does not know yet what its nodes support.
-            client.history().answer(id, "not " + e.code());
-        } else {
-            client.failed(id, e);
+        switch (e.code()) {
+            case NO_SUCH_ELEMENT -> client.history().answer(id, "absent");
+            case ELEMENT_EXISTS -> client.history().answer(id, "present");
+            case UNSUPPORTED ->
+                // The cluster was founded anew, and does not know yet what its nodes support.
+                client.history().answer(id, "not " + e.code());
+            default -> client.failed(id, e);
         }
     }
 }

@@ -78,47 +78,51 @@ final class GrpcKeyWay implements KeyWay, AutoCloseable {
     @Override
     public void write(int node, KeyCommand command, Consumer<Result> answer) {
         Asking asking = new Asking(node, answer);
-        if (command instanceof KeyCommand.Write write && write.operation() instanceof KeyOperation.Branch branch) {
-            asking.ask(
-                    "KV/Txn",
-                    EtcdMessages.txn(branch),
-                    TxnResponse.getDefaultInstance(),
-                    reply -> keyed(reply.getHeader(), EtcdMessages.branched(reply)));
-        } else if (command instanceof KeyCommand.Write write) {
-            asking.ask(
-                    "KV/Put",
-                    EtcdMessages.put((KeyOperation.Put) write.operation()),
-                    PutResponse.getDefaultInstance(),
-                    reply -> keyed(reply.getHeader(), EtcdMessages.stored(reply)));
-        } else if (command instanceof KeyCommand.Grant grant) {
-            asking.ask(
-                    "Lease/LeaseGrant",
-                    LeaseGrantRequest.newBuilder()
-                            .setID(grant.lease())
-                            .setTTL(grant.ttlSeconds())
-                            .build(),
-                    LeaseGrantResponse.getDefaultInstance(),
-                    reply -> keyed(reply.getHeader(), new KeyResult.Alive(reply.getID(), reply.getTTL())));
-        } else if (command instanceof KeyCommand.KeepAlive keepAlive) {
-            asking.ask(
-                    "Lease/LeaseKeepAlive",
-                    LeaseKeepAliveRequest.newBuilder().setID(keepAlive.lease()).build(),
-                    LeaseKeepAliveResponse.getDefaultInstance(),
-                    reply -> keyed(reply.getHeader(), new KeyResult.Alive(reply.getID(), reply.getTTL())));
-        } else if (command instanceof KeyCommand.Revoke revoke) {
-            asking.ask(
-                    "Lease/LeaseRevoke",
-                    LeaseRevokeRequest.newBuilder().setID(revoke.lease()).build(),
-                    LeaseRevokeResponse.getDefaultInstance(),
-                    reply -> keyed(reply.getHeader(), new KeyResult.Done()));
-        } else {
-            asking.ask(
-                    "KV/Compact",
-                    CompactionRequest.newBuilder()
-                            .setRevision(((KeyCommand.Compact) command).revision())
-                            .build(),
-                    CompactionResponse.getDefaultInstance(),
-                    reply -> keyed(reply.getHeader(), new KeyResult.Done()));
+        switch (command) {
+            case KeyCommand.Write write
+            when write.operation() instanceof KeyOperation.Branch branch ->
+                asking.ask(
+                        "KV/Txn",
+                        EtcdMessages.txn(branch),
+                        TxnResponse.getDefaultInstance(),
+                        reply -> keyed(reply.getHeader(), EtcdMessages.branched(reply)));
+            case KeyCommand.Write write ->
+                asking.ask(
+                        "KV/Put",
+                        EtcdMessages.put((KeyOperation.Put) write.operation()),
+                        PutResponse.getDefaultInstance(),
+                        reply -> keyed(reply.getHeader(), EtcdMessages.stored(reply)));
+            case KeyCommand.Grant grant ->
+                asking.ask(
+                        "Lease/LeaseGrant",
+                        LeaseGrantRequest.newBuilder()
+                                .setID(grant.lease())
+                                .setTTL(grant.ttlSeconds())
+                                .build(),
+                        LeaseGrantResponse.getDefaultInstance(),
+                        reply -> keyed(reply.getHeader(), new KeyResult.Alive(reply.getID(), reply.getTTL())));
+            case KeyCommand.KeepAlive keepAlive ->
+                asking.ask(
+                        "Lease/LeaseKeepAlive",
+                        LeaseKeepAliveRequest.newBuilder()
+                                .setID(keepAlive.lease())
+                                .build(),
+                        LeaseKeepAliveResponse.getDefaultInstance(),
+                        reply -> keyed(reply.getHeader(), new KeyResult.Alive(reply.getID(), reply.getTTL())));
+            case KeyCommand.Revoke revoke ->
+                asking.ask(
+                        "Lease/LeaseRevoke",
+                        LeaseRevokeRequest.newBuilder().setID(revoke.lease()).build(),
+                        LeaseRevokeResponse.getDefaultInstance(),
+                        reply -> keyed(reply.getHeader(), new KeyResult.Done()));
+            default ->
+                asking.ask(
+                        "KV/Compact",
+                        CompactionRequest.newBuilder()
+                                .setRevision(((KeyCommand.Compact) command).revision())
+                                .build(),
+                        CompactionResponse.getDefaultInstance(),
+                        reply -> keyed(reply.getHeader(), new KeyResult.Done()));
         }
     }
 
