@@ -109,7 +109,7 @@ final class OptionsTest {
     }
 
     /** @param offered the options that this interface has for the call */
-    private record Call(String name, Kind kind, Set<Option> offered, Invocation invocation) {
+    record Call(String name, Kind kind, Set<Option> offered, Invocation invocation) {
         @Override
         public String toString() {
             return name;

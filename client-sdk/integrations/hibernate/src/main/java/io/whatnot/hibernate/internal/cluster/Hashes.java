@@ -101,6 +101,9 @@ public final class Hashes {
     }
 
     private static String textOf(@Nullable Object id) {
+        if (id == null) {
+            return "";
+        }
         return switch (id) {
             case Long _, Integer _, Short _, BigInteger _, UUID _, LocalDate _ -> id.toString();
             case String _, Character _ -> Collations.plain(id.toString());
@@ -108,7 +111,7 @@ public final class Hashes {
             case BigDecimal number -> number.stripTrailingZeros().toString();
             case byte[] bytes -> HexFormat.of().formatHex(bytes);
             case Enum<?> constant -> constant.name();
-            case null, default -> "";
+            default -> "";
         };
     }
 }

@@ -37,8 +37,8 @@ final class HashesTest {
                 .isEqualTo(KeyHash.of("queries lists").asGroup());
         assertThat(Hashes.ANY_TABLE).isEqualTo(KeyHash.of("any table ").asGroup());
         assertThat(Hashes.key(role, new Object[] {
-                    7L, "Caf\u00e9 ", new BigDecimal("1.50"), new byte[] {10}, TimeUnit.DAYS, new Object()
+                    7L, "Caf\u00e9 ", new BigDecimal("1.50"), new byte[] {10}, TimeUnit.DAYS, new Object(), null
                 }))
-                .isEqualTo(KeyHash.of(role + " 7,CAFE,1.5,0a,DAYS,").asKey());
+                .isEqualTo(KeyHash.of(role + " 7,CAFE,1.5,0a,DAYS,,").asKey());
     }
 }

@@ -103,6 +103,7 @@ public final class RateLoad implements Load {
     }
 
     /** Asks for what others may have as well, and lets go of it at once. */
+    @SuppressWarnings("ReferenceEquality")
     private CompletableFuture<Void> ask(NamespaceManager manager, String path) {
         long id = client.history().begin("rated " + path);
         return Client.namespace(manager)

@@ -328,7 +328,7 @@ final class Faults {
     String leaderAlone() throws InterruptedException {
         int leader = leader();
         List<Integer> others = shuffled();
-        others.remove((Integer) leader);
+        others.remove(/* element */ (Integer) leader);
         part(List.of(leader), others);
         partitioned();
         return FaultyNetwork.name(leader);
@@ -561,7 +561,7 @@ final class Faults {
         NodeProcess process = cluster.node(node);
         Path inTheWay = cluster.blockMetadata(node);
         List<Integer> others = shuffled();
-        others.remove((Integer) node);
+        others.remove(/* element */ (Integer) node);
         // Another term has to be written down before the node may take part in it.
         for (int next : others) {
             operate("to have " + cluster.id(next) + " lead", admin -> admin.transferLeadership(cluster.id(next)));
