@@ -53,25 +53,20 @@ final class Replies {
 
     /** Estimates the memory of a query's result, besides what it shares with the state. */
     private static long heldBytes(KeyResult result) {
-        switch (result) {
+        return switch (result) {
             case KeyResult.Found found -> {
                 List<KeyRecord> records = found.records();
                 boolean mayBeCopies =
                         !records.isEmpty() && records.get(0).value().size() == 0; // as with keys_only
-                return OBJECT_BYTES + records.size() * (mayBeCopies ? OBJECT_BYTES : REFERENCE_BYTES);
+                yield OBJECT_BYTES + records.size() * (mayBeCopies ? OBJECT_BYTES : REFERENCE_BYTES);
             }
-            case KeyResult.Branched branched -> {
-                return OBJECT_BYTES
+            case KeyResult.Branched branched ->
+                OBJECT_BYTES
                         + branched.results().stream()
                                 .mapToLong(Replies::heldBytes)
                                 .sum();
-            }
-            case KeyResult.Lease lease -> {
-                return lease.keys().size() * REFERENCE_BYTES;
-            }
-            default -> {
-                return ((KeyResult.Leases) result).leases().size() * REFERENCE_BYTES;
-            }
-        }
+            case KeyResult.Lease lease -> lease.keys().size() * REFERENCE_BYTES;
+            default -> ((KeyResult.Leases) result).leases().size() * REFERENCE_BYTES;
+        };
     }
 }

@@ -73,18 +73,18 @@ public final class Crowd {
     }
 
     private Runnable fill(Pattern pattern) throws InterruptedException {
-        switch (pattern) {
+        return switch (pattern) {
             case WORKERS -> {
                 List<CompletableFuture<LeaseContext>> jobs = ask(size, i -> lease("job", i, "/data/job" + i));
                 ask(1, i -> lease("backup", i, "/data").prefix()).get(0).thenAccept(LeaseContext::releaseAsync);
                 ask(size, i -> lease("worker", i, "/tasks/" + i));
                 ask(size, i -> lease("worker", i, "/data/out" + i));
-                return () -> jobs.forEach(job -> job.join().releaseAsync());
+                yield () -> jobs.forEach(job -> job.join().releaseAsync());
             }
             case READERS -> {
                 ask(size, i -> lease("holder", i, "/a").shared());
                 ask(size, i -> lease("reader", i, "/tasks/" + i));
-                return () -> { // their time runs from here
+                yield () -> { // their time runs from here
                     ask(1, i -> lease("first", i, "/a").waitTimeout(Duration.ofSeconds(7)));
                     long end = System.nanoTime() + Duration.ofSeconds(5).toNanos();
                     ask(
@@ -98,12 +98,12 @@ public final class Crowd {
             case GRANTS -> {
                 LeaseContext all = lease("all", 0, "/a").prefix().acquire();
                 ask(size, i -> lease("each", i, "/a/" + i));
-                return all::releaseAsync;
+                yield all::releaseAsync;
             }
             case UPGRADES -> {
                 List<CompletableFuture<LeaseContext>> read =
                         ask(size, i -> lease("reader", i, "/a").shared());
-                return () -> IntStream.range(0, size)
+                yield () -> IntStream.range(0, size)
                         .forEach(i -> ask(lease("reader", i, "/a"))
                                 .whenComplete((granted, deadlock) ->
                                         read.get(i).join().releaseAsync()));
@@ -115,10 +115,9 @@ public final class Crowd {
                     Namespace own = client("session" + i / each);
                     return (i % 50 == 49 ? own.lease("/p").prefix() : own.lease("/p/" + i % each)).owner("o" + i);
                 });
-                return () -> Runtime.getRuntime().halt(0);
+                yield () -> Runtime.getRuntime().halt(0);
             }
-        }
-        throw new AssertionError(pattern);
+        };
     }
 
     private Namespace client(String name) {

@@ -280,18 +280,17 @@ final class MappingRules {
 
     /** @param followsTargets whether a write of the tables of a referenced entity, or of a subquery, drops the entry */
     private Stream<Finding> ofValue(Value value, String place, boolean followsTargets) {
-        switch (value) {
-            case BasicValue basic -> {
-                return Stream.concat(
+        return switch (value) {
+            case BasicValue basic ->
+                Stream.concat(
                         ofBasic(basic, place),
                         followsTargets && isFollowedFormula(basic) ? Stream.empty() : ofColumns(value, place));
-            }
             case Component embedded -> {
                 if (embedded.getType() instanceof UserComponentType<?> custom
                         && !Serializable.class.isAssignableFrom(custom.getReturnedClass())) {
-                    return when(true, Refusal.NOT_SERIALIZABLE, place);
+                    yield when(true, Refusal.NOT_SERIALIZABLE, place);
                 }
-                return Stream.concat(
+                yield Stream.concat(
                         when(
                                 isGroupOfOwner(embedded)
                                         || embedded.isDynamic()
@@ -305,24 +304,18 @@ final class MappingRules {
                 RootClass target = mapping.getEntityBinding(reference.getReferencedEntityName())
                         .getRootClass();
                 boolean canBeHidden = reference.isIgnoreNotFound() || isRestricted(target);
-                return Stream.of(
+                yield Stream.of(
                                 when(!reference.isReferenceToPrimaryKey(), Refusal.UNIQUE_KEY, place),
                                 when(canBeHidden && !followsTargets, Refusal.UNKNOWN_MAPPING, place),
                                 ofSql(target.getWhere(), place),
                                 ofColumns(value, place))
                         .flatMap(findings -> findings);
             }
-            case Collection collection
-            when collection.isArray() -> {
-                return when(true, Refusal.ARRAY, place);
-            }
-            default -> {
-                return when(
-                        !(value instanceof OneToOne || value instanceof Collection), Refusal.UNKNOWN_MAPPING, place);
-            }
-        }
-        // An entry has nothing of these two. Hibernate loads them when it needs them.
-
+            case Collection collection when collection.isArray() -> when(true, Refusal.ARRAY, place);
+            // An entry has nothing of these two. Hibernate loads them when it needs them.
+            default ->
+                when(!(value instanceof OneToOne || value instanceof Collection), Refusal.UNKNOWN_MAPPING, place);
+        };
     }
 
     /** The element {@code properties} of an XML mapping. A hit can leave its attributes empty. */

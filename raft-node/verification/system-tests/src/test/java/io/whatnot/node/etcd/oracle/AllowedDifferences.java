@@ -75,21 +75,19 @@ final class AllowedDifferences {
     }
 
     private static Message comparablePart(Message message) {
-        switch (message) {
-            case ResponseHeader header -> {
-                return header.toBuilder()
+        return switch (message) {
+            case ResponseHeader header ->
+                header.toBuilder()
                         .setClusterId(presence(header.getClusterId()))
                         .setMemberId(presence(header.getMemberId()))
                         .setRaftTerm(presence(header.getRaftTerm()))
                         .build();
-            }
             case LeaseGrantResponse grant
-            when !LeaseRequests.isChosenByClient(grant.getID()) -> {
-                return grant.toBuilder().setID(Long.signum(grant.getID())).build();
-            }
+            when !LeaseRequests.isChosenByClient(grant.getID()) ->
+                grant.toBuilder().setID(Long.signum(grant.getID())).build();
             case LeaseTimeToLiveResponse lease -> {
                 boolean runs = lease.getTTL() > 0 && lease.getTTL() <= lease.getGrantedTTL();
-                return lease.toBuilder()
+                yield lease.toBuilder()
                         .setTTL(runs ? lease.getGrantedTTL() : lease.getTTL())
                         .clearKeys()
                         .addAllKeys(lease.getKeysList().stream()
@@ -97,17 +95,16 @@ final class AllowedDifferences {
                                 .toList())
                         .build();
             }
-            case LeaseLeasesResponse leases -> {
-                return leases.toBuilder()
+            case LeaseLeasesResponse leases ->
+                leases.toBuilder()
                         .clearLeases()
                         .addAllLeases(leases.getLeasesList().stream()
                                 .filter(lease -> LeaseRequests.isLasting(lease.getID()))
                                 .sorted(Comparator.comparingLong(LeaseStatus::getID))
                                 .toList())
                         .build();
-            }
-            case StatusResponse status -> {
-                return status.toBuilder()
+            case StatusResponse status ->
+                status.toBuilder()
                         .clearVersion()
                         .clearDbSize()
                         .clearDbSizeInUse()
@@ -116,14 +113,10 @@ final class AllowedDifferences {
                         .setRaftAppliedIndex(presence(status.getRaftAppliedIndex()))
                         .setRaftTerm(presence(status.getRaftTerm()))
                         .build();
-            }
-            case MemberListResponse members -> {
-                return members.toBuilder().clearMembers().build();
-            }
-            default -> {
-                return message;
-            }
-        }
+            case MemberListResponse members ->
+                members.toBuilder().clearMembers().build();
+            default -> message;
+        };
     }
 
     private static long presence(long number) {
