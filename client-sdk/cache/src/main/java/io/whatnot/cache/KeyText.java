@@ -76,8 +76,8 @@ public final class KeyText {
         } else if (key instanceof Enum<?> constant) {
             return constant.name();
         } else if (key instanceof Double || key instanceof Float) {
-            return Double.toHexString(
-                    ((Number) key).doubleValue()); // the decimal text differs between versions of Java
+            // The decimal text differs between versions of Java.
+            return Double.toHexString(((Number) key).doubleValue());
         } else if (key instanceof Optional<?> optional) {
             return of(optional.orElse(null));
         } else if (key instanceof List<?> list) {

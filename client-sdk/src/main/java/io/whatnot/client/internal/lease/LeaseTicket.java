@@ -201,8 +201,7 @@ final class LeaseTicket implements CommandCall.Tracker {
             }
             case Result.Granted _
             when session.state() == ClientSession.State.RECLAIMING ->
-                // The grant is from an old epoch, and another client may hold the lease now. The request will be
-                // repeated.
+                // The grant is from an old epoch, and another client may hold the lease now. The request is repeated.
                 queued();
             case Result.Granted grant
             when grant.id().equals(new LeaseId(session.id(), call().sequence())) -> {

@@ -16,6 +16,7 @@ import org.infinispan.remoting.transport.jgroups.JGroupsTransport;
 
 /** Embedded Infinispan, with synchronous invalidation over TCP, and with its call for values that come from a database. */
 public final class InfinispanCaches implements SharedCache.Factory {
+    @SuppressWarnings("InlineFormatString")
     private static final String STACK = """
             <config xmlns="urn:org:jgroups">
               <TCP bind_addr="%s" bind_port="%d" port_range="0" tcp_nodelay="true" diag.enabled="false"/>
