@@ -20,7 +20,8 @@
     <netty.version>4.2.22.Final</netty.version>
     <!-- 1.86 needs a newer Netty than most supported versions of Spring Boot choose. -->
     <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Compiled against 4.37, the generated code calls a method that the versions of Spring Boot lack. -->
+    <protobuf.version>4.36.2</protobuf.version>
   </properties>
 
   <dependencyManagement>
