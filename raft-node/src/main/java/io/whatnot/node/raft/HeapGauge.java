@@ -20,6 +20,10 @@ public final class HeapGauge {
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isCollectionUsageThresholdSupported())
             .toList();
 
+    private static final String SERIAL_OLD_POOL = "Tenured Gen";
+    private static final boolean IS_SERIAL =
+            POOLS.stream().anyMatch(pool -> pool.getName().equals(SERIAL_OLD_POOL));
+
     /** At this usage the heap counts as full, and values are refused. */
     private static final int FULL_PERCENT = 80;
 
@@ -127,6 +131,22 @@ public final class HeapGauge {
         }
         Runtime jvm = Runtime.getRuntime();
         long now = jvm.totalMemory() - jvm.freeMemory();
-        return (int) (100 * Math.min(afterCollection, now) / jvm.maxMemory());
+        return (int) (100 * Math.min(afterCollection, now) / usableBytes());
+    }
+
+    /**
+     * How much the heap can hold. The serial collector enlarges its young generation only while that is empty, which it no
+     * longer becomes once the old one is full. So such a heap can overflow at three quarters of its maximum.
+     */
+    public static long usableBytes() {
+        if (!IS_SERIAL) {
+            return Runtime.getRuntime().maxMemory();
+        }
+        long bytes = 0;
+        for (MemoryPoolMXBean pool : POOLS) {
+            MemoryUsage usage = pool.getUsage();
+            bytes += pool.getName().equals(SERIAL_OLD_POOL) ? usage.getMax() : usage.getCommitted();
+        }
+        return bytes;
     }
 }

@@ -115,7 +115,7 @@ final class RoomGauge {
             shortage = "the disk of " + folder + " is nearly full, or can't be written";
         }
         shortReadings = shortage.isEmpty() ? 0 : Math.min(SHORT_READINGS, shortReadings + 1);
-        long freeHeapBytes = Runtime.getRuntime().maxMemory() / 100 * Math.max(1, 100 - heapPercent);
+        long freeHeapBytes = HeapGauge.usableBytes() / 100 * Math.max(1, 100 - heapPercent);
         return new Room(stateBytesMax, freeHeapBytes, freeDiskBytes, shortReadings < SHORT_READINGS ? "" : shortage);
     }
 }

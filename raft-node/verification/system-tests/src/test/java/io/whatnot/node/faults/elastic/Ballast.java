@@ -1,5 +1,6 @@
 package io.whatnot.node.faults.elastic;
 
+import io.whatnot.node.raft.HeapGauge;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,10 +10,7 @@ final class Ballast {
     static final String FREE = "free";
 
     private static final int PERCENT = 92;
-
-    /** Larger pieces leave gaps at the ends of the collector's regions, so that the heap overflows. */
-    private static final int PIECE_BYTES = 4 << 10;
-
+    private static final int PIECE_BYTES = 64 << 10;
     private static final List<byte[]> PIECES = new ArrayList<>();
 
     private Ballast() {}
@@ -24,12 +22,18 @@ final class Ballast {
         }
         PIECES.clear();
         System.gc();
-        Runtime jvm = Runtime.getRuntime();
-        long wanted = line.equals(FREE) ? 0 : jvm.maxMemory() / 100 * PERCENT - (jvm.totalMemory() - jvm.freeMemory());
-        while ((long) PIECES.size() * PIECE_BYTES < wanted) {
-            PIECES.add(new byte[PIECE_BYTES - 16]);
+        // The heap may grow while it is filled.
+        while (line.equals(FILL) && missingPieces() > 0) {
+            for (long missing = missingPieces(); missing > 0; missing--) {
+                PIECES.add(new byte[PIECE_BYTES - 16]);
+            }
+            System.gc();
         }
-        System.gc();
         return true;
+    }
+
+    private static long missingPieces() {
+        Runtime jvm = Runtime.getRuntime();
+        return (HeapGauge.usableBytes() / 100 * PERCENT - (jvm.totalMemory() - jvm.freeMemory())) / PIECE_BYTES;
     }
 }
