@@ -16,10 +16,11 @@ import org.infinispan.remoting.transport.jgroups.JGroupsTransport;
 
 /** Embedded Infinispan, with synchronous invalidation over TCP, and with its call for values that come from a database. */
 public final class InfinispanCaches implements SharedCache.Factory {
+    /** With JGroups' virtual threads, twelve instances on two cores hang when they are closed. */
     @SuppressWarnings("InlineFormatString")
     private static final String STACK = """
             <config xmlns="urn:org:jgroups">
-              <TCP bind_addr="%s" bind_port="%d" port_range="0" tcp_nodelay="true" diag.enabled="false"/>
+              <TCP bind_addr="%s" bind_port="%d" port_range="0" tcp_nodelay="true" diag.enabled="false" use_vthreads="false"/>
               <TCPPING initial_hosts="%s[%d]" port_range="0"/>
               <pbcast.NAKACK2 use_mcast_xmit="false"/><UNICAST3/><pbcast.STABLE/>
               <pbcast.GMS join_timeout="1000" print_local_addr="false"/><FRAG4/>
