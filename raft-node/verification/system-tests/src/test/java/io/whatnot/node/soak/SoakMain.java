@@ -70,6 +70,7 @@ public final class SoakMain {
                 life.crash();
             } else if (minute % 5 == 3) {
                 life.pause();
+                sampledAt = now() + SAMPLE_SECONDS; // no sample until the closed connections are back
             }
             do {
                 TimeUnit.SECONDS.sleep(1);
