@@ -31,6 +31,10 @@ public record SqlText(Set<String> names, boolean writes, boolean locks, boolean 
             "(?<![\\w.])(current_(date|time|timestamp|user|setting)|session_user|localtime(stamp)?|sys(date|timestamp)|next\\s++value"
                     + "|(now|curdate|curtime|get(utc)?date|sys(utc)?datetime(offset)?|age|\\w+_timestamp|utc_\\w+|(\\w+_)?(rand|random|uuid)|newid|nextval)(?=\"?\\s*+\\())\\b"
                     + "|(?<![\\w@<])@\\w");
+
+    /** PostgreSQL reads these literals as times. A text that only looks like one merely keeps its query from being cached. */
+    private static final Pattern RELATIVE_TIME = ofWords("'[^\\p{L}']*+(now|today|tomorrow|yesterday)\\b");
+
     private static final Set<String> PURE = Set.of(
             "and",
             "or",
@@ -119,7 +123,7 @@ public record SqlText(Set<String> names, boolean writes, boolean locks, boolean 
         boolean mayHideCode = tokens.isAmbiguous() || sql.contains("["); // SQL Server's quotes
         Predicate<Pattern> has = pattern -> pattern.matcher(code).find()
                 || (mayHideCode && pattern.matcher(lower).find());
-        boolean isChanging = has.test(CHANGING);
+        boolean isChanging = has.test(CHANGING) || RELATIVE_TIME.matcher(lower).find();
         return new SqlText(
                 Set.copyOf(names),
                 has.test(WRITE),

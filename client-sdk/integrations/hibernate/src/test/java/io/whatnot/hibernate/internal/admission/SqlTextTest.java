@@ -57,6 +57,7 @@ final class SqlTextTest {
                 "select 'delete' from log where text like 'insert into%' and url = 'http://x'",
                 "select a -- update it when the flag is set\nfrom item",
                 "select truncate(price, 1), (truncate (tax, 1)), \"delete\", i.update from item i",
+                "select today from item where place = 'nowhere' or title = 'not today'",
                 "select a from item where mail = 'a@b' and tags @> ? and words @@ ?"
             })
     void aPlainQueryIsNone(String query) {
@@ -65,7 +66,20 @@ final class SqlTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\"NEXTVAL\"('s')", "secure_rand(8)", "@count"})
+    @ValueSource(
+            strings = {
+                "\"NEXTVAL\"('s')",
+                "secure_rand(8)",
+                "@count",
+                "sysdatetimeoffset()",
+                "getutcdate()",
+                "sysutcdatetime()",
+                "age(born)",
+                "date 'today'",
+                "'NOW'::timestamp",
+                "ends > ' tomorrow 12:00'",
+                "cast('04:00 yesterday' as timestamp)"
+            })
     void aValueCanChangeWithoutAWrite(String value) {
         assertThat(SqlText.of("select " + value).isChanging()).isTrue();
     }
@@ -78,7 +92,7 @@ final class SqlTextTest {
     /** A scan in quadratic time would take hours. */
     @ParameterizedTest
     @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    @ValueSource(strings = {"a", "/* ", " ", "update ", "( ", "$", "a_"})
+    @ValueSource(strings = {"a", "/* ", " ", "update ", "( ", "$", "a_", "' "})
     void aLongTextIsScanned(String part) {
         assertThat(SqlText.of("call length($$" + part.repeat(1_000_000 / part.length()) + "$$)")
                         .writes())
