@@ -31,7 +31,8 @@ build_release() {
   mkdir -p "$folder"
   # Its tests take as long to compile as its programs, and nothing here runs them.
   git -C "$root" archive "$commit" -- . ':(glob,exclude)**/src/test/**' | tar -x -C "$folder" || return
-  if ! (cd "$folder" && MAVEN_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseParallelGC' ./mvnw -B -ntp -pl '!conf/package' -DskipTests \
+  # With two threads on a busy machine, Maven 3.9 gives up waiting for its own locks.
+  if ! (cd "$folder" && MAVEN_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseParallelGC' ./mvnw -B -ntp -T1 -pl '!conf/package' -DskipTests \
     -Dspotless.check.skip -Denforcer.skip -Dmaven.source.skip package) >"$folder.log" 2>&1; then
     tail -n 40 "$folder.log"
     die "The release $commit could not be built; the whole log is $folder.log"
