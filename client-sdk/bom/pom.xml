@@ -16,7 +16,7 @@
 
   <properties>
     <!-- The version of all artifacts. The samples and the manual show it too, and DocumentsTest compares them with this one. -->
-    <revision>0.7.0-SNAPSHOT</revision>
+    <revision>0.8.0-SNAPSHOT</revision>
     <netty.version>4.2.22.Final</netty.version>
     <!-- 1.86 needs a newer Netty than most supported versions of Spring Boot choose. -->
     <grpc.version>1.85.1</grpc.version>

@@ -3,7 +3,7 @@
 : "${root:?source common.sh first}"
 
 # The commits of all releases, oldest first. The tests read this line too.
-releases=(a6569e89 0aa40749 344ed58d 565fbcc1 b1529a0a c948f3b2)
+releases=(a6569e89 0aa40749 344ed58d 565fbcc1 b1529a0a c948f3b2 10aeb383)
 # shellcheck disable=SC2034 # for the scripts that source this file
 latest_release=${releases[${#releases[@]} - 1]}
 

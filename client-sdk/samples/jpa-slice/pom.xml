@@ -20,7 +20,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-all</artifactId><version>0.7.0-SNAPSHOT</version></dependency>
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-all</artifactId><version>0.8.0-SNAPSHOT</version></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-jpa</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>${test.starter}</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>

@@ -8,7 +8,7 @@
   <version>1.0</version>
 
   <properties>
-    <whatnot.version>0.7.0-SNAPSHOT</whatnot.version>
+    <whatnot.version>0.8.0-SNAPSHOT</whatnot.version>
     <spring-boot.version>4.2.1</spring-boot.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

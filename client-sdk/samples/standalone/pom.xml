@@ -7,7 +7,7 @@
   <version>1.0</version>
 
   <properties>
-    <whatnot.version>0.7.0-SNAPSHOT</whatnot.version>
+    <whatnot.version>0.8.0-SNAPSHOT</whatnot.version>
     <maven.compiler.release>25</maven.compiler.release>
     <main>com.example.shop.Main</main>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -14,7 +14,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <whatnot.version>0.7.0-SNAPSHOT</whatnot.version>
+    <whatnot.version>0.8.0-SNAPSHOT</whatnot.version>
   </properties>
 
   <dependencies>

@@ -10,7 +10,7 @@
   </parent>
   <groupId>io.whatnot</groupId>
   <artifactId>whatnot-database-tests</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.8.0-SNAPSHOT</version>
   <name>Whatnot tests with a database</name>
   <description>Tests with Spring Boot, JPA and database servers. scripts/checks/jpa-caches, scripts/checks/hibernate and scripts/checks/sales run them; no other build needs their libraries.</description>
 

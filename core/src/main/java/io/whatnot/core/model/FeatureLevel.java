@@ -73,11 +73,14 @@ public final class FeatureLevel {
      */
     public static final int FIFTEENTH = 15;
 
+    /** Nothing yet. */
+    public static final int SIXTEENTH = 16;
+
     /** The newest level of the release before this version. Leaders raise their clusters to it. */
-    public static final int PREVIOUS = FOURTEENTH;
+    public static final int PREVIOUS = FIFTEENTH;
 
     /** The newest level that this version supports. */
-    public static final int NEWEST = FIFTEENTH;
+    public static final int NEWEST = SIXTEENTH;
 
     /** The names of the settings that {@link #RATE_LIMITS} adds. */
     public static final Set<String> RATE_SETTINGS = Set.of(

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.TextFormat;
-import io.whatnot.client.NamespaceManager;
-import io.whatnot.client.Tls;
-import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.testing.StartsProcesses;
@@ -82,8 +79,6 @@ final class ElasticUpgradeTest {
         try (PeersDatabase database = new PeersDatabase()) {
             launcher = (jars, ttl) -> ServiceProcess.withDatabase(jars, classes, database, folder, ttl);
             beginUpdate();
-            String secret = database.content("secret");
-            assertThat(letsIn(secret)).isTrue();
 
             database.stop();
             awaitHealth(false); // the fence has closed
@@ -94,29 +89,10 @@ final class ElasticUpgradeTest {
             killWriterAfterItsCommit(released);
             killWriterAfterItsCommit(Jars.TODAY);
             finishUpdate();
-            assertThat(database.content("secret")).isNotEmpty();
-            running.remove(running.size() - 1).stop();
-
-            SOON.until(() -> database.content("secret").isEmpty());
-            SOON.until(() -> !letsIn(secret));
-            check();
-            launch(released); // the way back needs no step
-            check();
             assertThat(TextFormat.parse(database.content("record"), StoredRecord.class)
                             .getVotersList())
                     .isNotEmpty()
-                    .allMatch(voter -> voter.getFenceMillis() == 12_000);
-        }
-    }
-
-    private boolean letsIn(String secret) throws InterruptedException {
-        try (NamespaceManager reader = NamespaceManager.builder()
-                .tls(Tls.secret(secret))
-                .requestTimeout(Duration.ofSeconds(5))
-                .connect(running.get(0).endpoint)) {
-            return !reader.admin().members().isEmpty();
-        } catch (WhatnotException refused) {
-            return false;
+                    .allMatch(voter -> voter.getFenceMillis() == 12_000 && voter.getFencesClients());
         }
     }
 

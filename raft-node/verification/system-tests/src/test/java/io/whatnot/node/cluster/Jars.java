@@ -42,9 +42,7 @@ record Jars(String name, Path checkout) {
 
     /** The jar of whatnot-all. */
     Path allInOne() {
-        String module =
-                Files.exists(checkout.resolve("client-sdk/all")) ? "client-sdk/all" : "raft-node/all"; // as in 0.5
-        return Stream.of(jarsIn(module + "/target").split(File.pathSeparator, -1))
+        return Stream.of(jarsIn("client-sdk/all/target").split(File.pathSeparator, -1))
                 .map(Path::of)
                 .filter(jar -> jar.getFileName().toString().startsWith("whatnot-all-"))
                 .findFirst()

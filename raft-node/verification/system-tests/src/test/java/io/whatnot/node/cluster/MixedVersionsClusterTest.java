@@ -26,6 +26,10 @@ final class MixedVersionsClusterTest {
     private static final int OLD = 2;
     private static final int PREVIOUS = FeatureLevel.PREVIOUS;
     private static final int NEWEST = FeatureLevel.NEWEST;
+
+    /** The latest level that adds a command. */
+    private static final int OF_THE_NEWEST_COMMAND = FeatureLevel.FIFTEENTH;
+
     private static final int FEW_ENTRIES = 30;
     private static final int MANY_ENTRIES = 100_000;
 
@@ -43,22 +47,23 @@ final class MixedVersionsClusterTest {
 
     @Test
     void aClusterIsUpgradedByRollingAndRaisedWhenTheLastNodeIs() throws Exception {
-        startWithAnOldNode(MANY_ENTRIES);
-        awaitFoundedAt(PREVIOUS);
+        int oldLevel = OF_THE_NEWEST_COMMAND - 1;
+        startWithAnOldNode(MANY_ENTRIES, oldLevel);
+        awaitFoundedAt(oldLevel);
 
         writeThroughEveryNode("while one is old");
         for (int node = 0; node < 3; node++) {
-            WhatnotException refused = theNewestLevelFails(node);
+            WhatnotException refused = theNewestCommandFails(node);
             assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED);
             assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-            assertThat(refused).hasMessageContaining("feature level " + NEWEST);
+            assertThat(refused).hasMessageContaining("feature level " + OF_THE_NEWEST_COMMAND);
         }
         cluster.awaitSameState();
 
         assertThat(raiseFails())
-                .hasMessageContaining("the cluster stays at feature level " + PREVIOUS)
+                .hasMessageContaining("the cluster stays at feature level " + oldLevel)
                 .hasMessageMatching("(?s).*(n3 .*|the leader, " + cluster.endpoint(OLD) + ",) supports levels up to "
-                        + PREVIOUS + ".*");
+                        + oldLevel + ".*");
         cluster.stop(OLD);
         cluster.awaitLeader();
         assertThat(raiseFails())
@@ -73,7 +78,7 @@ final class MixedVersionsClusterTest {
         }
         awaitFoundedAt(NEWEST);
         writeThroughEveryNode("when none is");
-        useTheNewestLevelThroughEveryNode();
+        useTheNewestCommandThroughEveryNode();
         cluster.awaitSameState();
     }
 
@@ -130,7 +135,7 @@ final class MixedVersionsClusterTest {
     }
 
     @Test
-    void aNewClusterIsFoundedAtTheNewestLevelOnceAllItsNodesAreThere() throws Exception {
+    void aNewClusterIsFoundedAtTheNewestCommandOnceAllItsNodesAreThere() throws Exception {
         cluster = TestCluster.of(folder, 3, MANY_ENTRIES);
         cluster.start(0);
         cluster.start(1);
@@ -138,17 +143,21 @@ final class MixedVersionsClusterTest {
 
         awaitFoundedAt(FeatureLevel.NEWEST);
         writeThroughEveryNode("when all are there");
-        useTheNewestLevelThroughEveryNode();
+        useTheNewestCommandThroughEveryNode();
         cluster.awaitSameState();
     }
 
     // ---- how it is told
 
     private void startWithAnOldNode(int snapshotEntries) throws Exception {
+        startWithAnOldNode(snapshotEntries, PREVIOUS);
+    }
+
+    private void startWithAnOldNode(int snapshotEntries, int levelMax) throws Exception {
         cluster = TestCluster.of(folder, 3, snapshotEntries);
         cluster.start(0);
         cluster.start(1);
-        cluster.start(OLD, PREVIOUS);
+        cluster.start(OLD, levelMax);
         cluster.awaitLeader();
     }
 
@@ -180,7 +189,7 @@ final class MixedVersionsClusterTest {
         }
     }
 
-    private void useTheNewestLevelThroughEveryNode() throws Exception {
+    private void useTheNewestCommandThroughEveryNode() throws Exception {
         for (int node = 0; node < 3; node++) {
             try (NamespaceManager client = NamespaceManager.connect(cluster.endpoint(node))) {
                 Namespace shop = client.namespace("shop");
@@ -190,7 +199,7 @@ final class MixedVersionsClusterTest {
         }
     }
 
-    private WhatnotException theNewestLevelFails(int node) throws InterruptedException {
+    private WhatnotException theNewestCommandFails(int node) throws InterruptedException {
         try (NamespaceManager client = NamespaceManager.connect(cluster.endpoint(node))) {
             return catchThrowableOfType(
                     WhatnotException.class,

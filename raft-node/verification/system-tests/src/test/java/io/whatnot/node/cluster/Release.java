@@ -79,6 +79,15 @@ record Release(String commit) {
         return fromLevelFourteen().contains(this);
     }
 
+    /** The releases that have a backlog, unique children that expire, and keys and stamps in the table of peers. */
+    static List<Release> fromLevelFifteen() {
+        return all().stream().skip(6).toList();
+    }
+
+    boolean hasLevelFifteen() {
+        return fromLevelFifteen().contains(this);
+    }
+
     /** The jars of this release. scripts/checks/compatibility builds those of the latest. */
     Jars jars() {
         String folder = System.getenv().getOrDefault("WHATNOT_RELEASES_DIR", "../../../target/releases");

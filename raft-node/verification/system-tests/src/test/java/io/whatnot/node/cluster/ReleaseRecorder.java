@@ -43,6 +43,7 @@ final class ReleaseRecorder {
         StoredNode.issueCertificates(work);
         recorder.recordData("memory");
         recorder.recordData("rocksdb");
+        recorder.recordBacklog();
         recorder.recordPrograms();
         Path service = new UserPrograms(recorder.release, work).compileService();
         recorder.recordKeysAndCaches();
@@ -76,6 +77,14 @@ final class ReleaseRecorder {
             assertThat(process.terminate()).isZero();
         }
         keep(data, recorded.resolve(log));
+    }
+
+    private void recordBacklog() throws Exception {
+        List<String> command = UserPrograms.java(
+                release.jars().clientClassPath() + File.pathSeparator + Jars.TEST_CLASSES,
+                SampleBacklog.class.getName(),
+                recorded.resolve("backlog").toString());
+        assertThat(new UserPrograms(release, work).run(command, Map.of())).isEqualTo("exit code 0\n");
     }
 
     /** Keys, cached leases and the elements of a cache, each in the snapshot and in the log. */
@@ -154,7 +163,7 @@ final class ReleaseRecorder {
         Files.writeString(recorded.resolve("elastic.record"), withTag.substring(withTag.indexOf('\n') + 1));
     }
 
-    /** The same in a database, with a fence, the instance's row, and a secret that no other cluster has. */
+    /** The same in a database, with a fence, the record's stamp, and the instance's row with its certificate. */
     private void recordTableOfPeers(Path service) throws Exception {
         try (PeersDatabase database = new PeersDatabase()) {
             try (ServiceProcess instance =

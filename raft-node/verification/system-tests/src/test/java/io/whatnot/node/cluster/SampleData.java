@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A program that stores data of every kind in a node, and then saves a report, an export and a backup. It runs with the
- * SDK of a release, so it uses only the first release's API unless the node has access control.
+ * SDK of the latest release, so it uses only that release's API.
  *
  * <p>Cluster time stands still while no node runs. So the data expires only after a node has served it for an hour.
  */
@@ -102,6 +102,8 @@ final class SampleData {
         namespace.put("/expiring", Value.of("ttl"), Put.with().ttl(HOURS));
         namespace.put("/members/holder", Value.of("ephemeral"), Put.with().ephemeral());
         namespace.registerUnique("/jobs", Value.of("unique"), Put.with());
+        namespace.registerUnique("/unique", Value.of("expiring"), Put.with().ttl(HOURS));
+        namespace.registerUnique("/unique", Value.of("ephemeral"), Put.with().ephemeral());
         namespace.register("/deleted");
         namespace
                 .transact()

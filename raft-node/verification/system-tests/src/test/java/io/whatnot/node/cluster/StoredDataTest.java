@@ -1,8 +1,13 @@
 package io.whatnot.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.BytesValue;
+import com.google.protobuf.TextFormat;
+import io.grpc.TlsServerCredentials;
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Credentials;
 import io.whatnot.client.Namespace;
@@ -11,17 +16,29 @@ import io.whatnot.client.NodeStatus;
 import io.whatnot.client.Peers;
 import io.whatnot.client.Put;
 import io.whatnot.client.Tls;
+import io.whatnot.client.internal.peers.JdbcContext;
+import io.whatnot.client.internal.peers.JdbcDirectory;
+import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
+import io.whatnot.core.model.ClusterCommand.ResolveWaits;
+import io.whatnot.core.model.Command;
+import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.state.image.ImageReader;
 import io.whatnot.core.state.image.ImageWriter;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.node.WhatnotNode;
 import io.whatnot.node.config.ConfigReader;
+import io.whatnot.node.members.elastic.base.ClusterRecord;
+import io.whatnot.node.raft.v1.ElasticMessages.StoredRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,17 +46,25 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import java.util.zip.GZIPInputStream;
+import javax.net.ssl.X509TrustManager;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,6 +73,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.helpers.NOPLogger;
 
 /** Today's code opens what each release stored, and finds what the release itself reported; see {@link ReleaseRecorder}. */
 @Timeout(600)
@@ -56,6 +82,9 @@ final class StoredDataTest {
     private static final String ALL = "io.whatnot.node.cluster.Release#all";
     private static final String WITH_BACKUPS = "io.whatnot.node.cluster.Release#withAccessControl";
     private static final String FROM_LEVEL_TWELVE = "io.whatnot.node.cluster.Release#fromLevelTwelve";
+    private static final String FROM_LEVEL_FIFTEEN = "io.whatnot.node.cluster.Release#fromLevelFifteen";
+
+    private static final Duration ALMOST_THE_SESSION_TTL = SampleData.SESSION_TTL.minusMinutes(5);
 
     @TempDir
     private static Path certificates;
@@ -95,6 +124,13 @@ final class StoredDataTest {
                             .version())
                     .isEqualTo(3);
             assertThatThePasswordWorks(release);
+            if (release.hasLevelFifteen()) {
+                for (String namespace : List.of(SampleData.IN_SNAPSHOT, SampleData.IN_LOG)) {
+                    assertThat(client.namespace(namespace).children("/unique"))
+                            .extracting(child -> child.ttlMillis() != 0, child -> child.ephemeralSession() != 0)
+                            .containsExactly(tuple(true, false), tuple(false, true));
+                }
+            }
         }
     }
 
@@ -119,13 +155,56 @@ final class StoredDataTest {
         byte[] image = Files.readAllBytes(images.get(0));
 
         State state = ImageReader.read(new ByteArrayInputStream(image));
-        ByteArrayOutputStream again = new ByteArrayOutputStream();
-        ImageWriter.write(state, again);
 
-        assertThat(again.toByteArray())
+        assertThat(imageOf(state))
                 .withFailMessage("today's code reads and writes %s, and the bytes change", images.get(0))
                 .isEqualTo(image);
         return state;
+    }
+
+    private static byte[] imageOf(State state) throws IOException {
+        ByteArrayOutputStream image = new ByteArrayOutputStream();
+        ImageWriter.write(state, image);
+        return image.toByteArray();
+    }
+
+    @ParameterizedTest
+    @MethodSource(FROM_LEVEL_FIFTEEN)
+    void theBacklogOfAnImageAndTheEntriesAfterItGiveTheSameState(Release release) throws IOException {
+        byte[] first = ofBacklog(release, SampleBacklog.FIRST_IMAGE);
+        State state = ImageReader.read(new ByteArrayInputStream(first));
+        assertThat(state.locks().backlog().progress()).isPositive();
+        assertThat(state.elements().countBelow("shop", AbsolutePath.parse("/kept")))
+                .as("the ephemeral elements whose session has ended")
+                .isPositive();
+        assertThat(Arrays.mismatch(imageOf(state), first)).isEqualTo(-1);
+
+        NamespaceStateMachine machine = new NamespaceStateMachine();
+        machine.restore(state);
+        List<Command> commands = new ArrayList<>();
+        InputStream entries = new ByteArrayInputStream(ofBacklog(release, SampleBacklog.ENTRIES));
+        while (entries.available() > 0) {
+            Entry entry =
+                    EntryCodec.decode(BytesValue.parseDelimitedFrom(entries).getValue());
+            machine.apply(entry);
+            entry.requests().forEach(request -> commands.add(request.command()));
+        }
+
+        assertThat(commands)
+                .anyMatch(it ->
+                        it instanceof ResolveWaits found && !found.deadlocks().isEmpty())
+                .anyMatch(it ->
+                        it instanceof ResolveWaits found && !found.overtakers().isEmpty())
+                .anyMatch(it -> it instanceof AdminCommand.Revoke revoke && revoke.onlyWaiting());
+        assertThat(Arrays.mismatch(imageOf(machine.state()), ofBacklog(release, SampleBacklog.LAST_IMAGE)))
+                .as("the first byte in which today's image differs from that of the release")
+                .isEqualTo(-1);
+    }
+
+    private static byte[] ofBacklog(Release release, String file) throws IOException {
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(release.recorded("backlog/" + file)))) {
+            return in.readAllBytes();
+        }
     }
 
     @ParameterizedTest
@@ -256,7 +335,7 @@ final class StoredDataTest {
         }
     }
 
-    /** The value of the only child that a report has below that path. The standing mark is only for readers of 0.5. */
+    /** The value of the only child that a report has below that path. Stored data of 0.6 also has a standing mark, which only expires. */
     private static byte[] valueIn(List<String> report, AbsolutePath parent) {
         List<String> children = StateReport.only(report, "element", "ephemeral").stream()
                 .filter(line -> line.contains(" shop:" + parent + "/") && !line.contains("/marks/standing "))
@@ -285,13 +364,17 @@ final class StoredDataTest {
     @MethodSource(FROM_LEVEL_TWELVE)
     void theRecordOfAnElasticClusterKeepsItsIdItsTokensAndTheLongestTtl(Release release) throws Exception {
         List<String> then = Files.readAllLines(release.recorded("elastic.report"));
+        String record = Files.readString(release.recorded("elastic.record"));
+        assertThatCode(() -> TextFormat.parse(record, StoredRecord.class))
+                .as("an unknown field would cause a warning at each read")
+                .doesNotThrowAnyException();
         MemoryPlatform platform = new MemoryPlatform();
-        platform.create(Files.readString(release.recorded("elastic.record")));
+        platform.create(record);
         platform.provesAllDeaths = true;
 
         try (NamespaceManager heir =
                 NamespaceManager.elastic("shop", platform.add(FreePorts.pairs(1).get(0)))) {
-            awaitTakeover(heir, then);
+            assertThat(recoveryAfterTakeover(heir, then)).isGreaterThan(ALMOST_THE_SESSION_TTL);
         }
     }
 
@@ -311,8 +394,15 @@ final class StoredDataTest {
                     .withPeers(Peers.jdbc(source).fenceAfter(Duration.ofSeconds(5)))
                     .withAddress(endpoint)
                     .build()) {
-                awaitTakeover(heir, Files.readAllLines(release.recorded("peers.report")));
+                Duration recovery = recoveryAfterTakeover(heir, Files.readAllLines(release.recorded("peers.report")));
 
+                if (release.hasLevelFifteen()) {
+                    assertThat(recovery)
+                            .as("the fence has held for the clients too")
+                            .isZero();
+                } else {
+                    assertThat(recovery).isGreaterThan(ALMOST_THE_SESSION_TTL);
+                }
                 assertThat(Duration.ofNanos(System.nanoTime() - began))
                         .as("the record's fence counts, and not the heir's")
                         .isGreaterThanOrEqualTo(Duration.ofSeconds(12));
@@ -321,14 +411,53 @@ final class StoredDataTest {
         }
     }
 
-    private static void awaitTakeover(NamespaceManager heir, List<String> then) {
+    @ParameterizedTest
+    @MethodSource(FROM_LEVEL_FIFTEEN)
+    void aTableOfPeersKeepsTheKeyOfItsInstanceAndTheStampAndTimeOfItsRecord(Release release) throws Exception {
+        String dump = Files.readString(release.recorded("peers.sql"));
+        assertThat(dump).contains("# written in H2 0").doesNotContain("PRIVATE KEY");
+        byte[] encoded = Base64.getMimeDecoder().decode(dump.split("-----(BEGIN|END) CERTIFICATE-----", -1)[1]);
+        X509Certificate[] ofInstance = {
+            (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded))
+        };
+        JdbcContext context = new JdbcContext(
+                task -> new Thread(task).start(), new SecureRandom(), System::nanoTime, NOPLogger.NOP_LOGGER, data);
+
+        try (PeersDatabase database = new PeersDatabase()) {
+            database.restore(release.recorded("peers.sql"));
+            JdbcDataSource source = new JdbcDataSource();
+            source.setURL(database.url());
+            try (JdbcDirectory directory = ((JdbcPeers) Peers.jdbc(source))
+                    .open("shop", FreePorts.pairs(1).get(0), 0, ClusterSecret.create("shop"), context)) {
+                String text = directory
+                        .recordOf("shop")
+                        .orElseThrow()
+                        .read()
+                        .orElseThrow()
+                        .text();
+                ClusterRecord record = ClusterRecord.parse(text);
+                assertThat(text).as("the record without its stamp").doesNotContain("#");
+                assertThat(dump).contains("written_millis: " + record.writtenMillis());
+                assertThat(directory.endpoints())
+                        .contains(record.voters().getFirst().id().endpoint());
+
+                var port = (TlsServerCredentials)
+                        Objects.requireNonNull(directory.secret()).forPeers();
+                ((X509TrustManager) port.getTrustManagers().getFirst()).checkClientTrusted(ofInstance, "EC");
+            }
+        }
+    }
+
+    /** Waits until the heir has the cluster's id and higher tokens. Returns for how long it still grants no locks. */
+    private static Duration recoveryAfterTakeover(NamespaceManager heir, List<String> then)
+            throws InterruptedException {
         await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
             NodeStatus status = heir.nodes().get(0);
             assertThat(then).contains("clusterId " + status.clusterId());
             assertThat(status.revision().value()).isGreaterThan(StateReport.number(then, "token"));
-            assertThat(Duration.ofMillis(status.recoveryLeftMillis()))
-                    .isGreaterThan(SampleData.SESSION_TTL.minusMinutes(5));
         });
+        return Duration.ofMillis(heir.nodes().get(0).recoveryLeftMillis());
     }
 
     private void copy(Path folder) throws IOException {

@@ -6,15 +6,19 @@ import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
 
-/** A program for the release c948f3b2. Never adapt it to a later version. */
+/** A program for the release 10aeb383. Never adapt it to a later version. */
 public final class Program {
     public static void main(String[] arguments) throws Exception {
-        try (NamespaceManager whatnot = new Wrapper(Everyday.connect("program", arguments[0]));
+        try (NamespaceManager whatnot = Everyday.connect("program", arguments[0]);
                 NamespaceManager rival = Everyday.connect("rival", arguments[0])) {
             Everyday.run(whatnot, rival);
             recipes(whatnot.namespace("recipes"));
             caching(whatnot.namespace("recipes"), rival.namespace("recipes"));
             topics(whatnot.namespace("recipes"), rival.namespace("recipes"));
+            uniqueChildren(whatnot.namespace("recipes"));
+            conditionsAndOptions(whatnot.namespace("recipes"));
+            keptAndEscaped(whatnot.namespace("recipes"));
+            owners(whatnot.namespace("recipes"));
             backupAndRestore(whatnot);
             raiseTokens(whatnot);
             Everyday.say("healthy", whatnot.health().isHealthy(), whatnot.nodes(Everyday.LONG).get(0).role());
@@ -82,6 +86,49 @@ public final class Program {
         Everyday.say("the topic's element has ended with its last message");
     }
 
+    private static void uniqueChildren(Namespace namespace) throws Exception {
+        namespace.registerUnique("/queue", Value.of("expiring"), Put.with().ttl(Duration.ofHours(2)));
+        namespace.transact().then(Op.registerUnique("/queue", Value.of("ephemeral"), Put.with().ephemeral())).commit();
+        for (ElementView child : namespace.children("/queue")) {
+            Everyday.say("unique", child.value().text(), child.ttlMillis(), child.ephemeralSession() != 0);
+        }
+    }
+
+    private static void conditionsAndOptions(Namespace namespace) throws Exception {
+        Result.Written first = namespace.put("/guarded", Value.of("1"), Put.with().ifVersion(0));
+        Everyday.refused(() -> namespace.put("/guarded", Value.of("2"), Put.with().ifVersion(0)));
+        Everyday.refused(() -> namespace.put("/guarded", Value.of("2"), Put.with().ifVersion(2).ifModRevision(first.revision())));
+        Put both = Put.with().ifVersion(1).ifModRevision(first.revision());
+        Everyday.say("both conditions", namespace.put("/guarded", Value.of("2"), both).version());
+        try {
+            namespace.delete("/guarded", Put.with().ttl(Duration.ofHours(2)));
+        } catch (IllegalArgumentException e) {
+            Everyday.say("delete takes no ttl", namespace.exists("/guarded"));
+        }
+        Everyday.say("gap", Change.GAP);
+    }
+
+    private static void keptAndEscaped(Namespace namespace) throws Exception {
+        Everyday.say("escaped", SubPath.escape("a/b c"), SubPath.escape(".."), SubPath.escape(""));
+        Everyday.say("escaped and cut", SubPath.escape("x".repeat(300)).toString().replaceAll("^x+", ""));
+        String path = "/instances/" + SubPath.escape("http://shop:8080");
+        KeptElement kept = namespace.keep(path, Value.of("starting"));
+        kept.valueAsync(Value.of("ready")).get();
+        Everyday.say("kept", path, namespace.get(path).orElseThrow().value().text());
+        kept.closeAsync().get();
+        Everyday.say("kept after its close", namespace.exists(path));
+    }
+
+    private static void owners(Namespace namespace) throws Exception {
+        try (LeaseContext held = namespace.releasingEarly().lease("/owned").acquire()) {
+            Everyday.say("a try of the same thread", namespace.lease("/owned").tryAcquire().isPresent());
+        }
+        try (LeaseContext held = namespace.lease("/owned").owner("job").acquire();
+                LeaseContext again = namespace.lease("/owned").owner("job").tryAcquire().orElseThrow()) {
+            Everyday.say("a try of the same owner", again.isHeld());
+        }
+    }
+
     private static void probesAndClose(NamespaceManager whatnot) throws Exception {
         Namespace shop = whatnot.namespace("shop");
         shop.register("/probed");
@@ -108,19 +155,5 @@ public final class Program {
         whatnot.admin().dropNamespace("shop");
         Everyday.say("restored", whatnot.admin().restore(file).complete());
         Everyday.say("apples", whatnot.namespace("shop").get("/stock/apples").orElseThrow().value().text());
-    }
-
-    /** A user's own implementation of the interface. */
-    private record Wrapper(NamespaceManager real) implements NamespaceManager {
-        @Override public Namespace namespace(String name) { return real.namespace(name); }
-        @Override public Namespace namespace(String name, Accuracy accuracy) { return real.namespace(name, accuracy); }
-        @Override public List<Result.NamespaceView> namespaces() throws InterruptedException { return real.namespaces(); }
-        @Override public List<NodeStatus> nodes(Duration wait) throws InterruptedException { return real.nodes(wait); }
-        @Override public Health health() { return real.health(); }
-        @Override public void createNamespace(String name) throws InterruptedException { real.createNamespace(name); }
-        @Override public void dropNamespace(String name) throws InterruptedException { real.dropNamespace(name); }
-        @Override public Admin admin() { return real.admin(); }
-        @Override public Access access() { return real.access(); }
-        @Override public void close() { real.close(); }
     }
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A script for the release c948f3b2. Never adapt it to a later version. Each command starts a JVM, so most run in one shell.
+# A script for the release 10aeb383. Never adapt it to a later version. Each command starts a JVM, so most run in one shell.
 
 # Revisions, sessions and the name of the client differ between runs.
 mask() {
@@ -57,6 +57,12 @@ run lock --wait 60 /stock sh -c 'echo "token $WHATNOT_TOKEN"; exit 7'
 run put --ttl 2h /timed "with a unit"
 run --output json get /timed
 run watch -r --after "$first" --events 1 --labels /stock
+run register --unique --ttl 2h /queue
+run register --ttl 2h /queue
+run put --if-version 0 /stock/apples 4
+run transact <<'LINES'
+then unique --ttl 2h /queue job
+LINES
 run found
 run role allow routes read,watch --starts-with /route
 run admin end-recovery
