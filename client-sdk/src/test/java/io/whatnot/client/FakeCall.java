@@ -146,7 +146,7 @@ public final class FakeCall {
     private void answerCacheCall(V1.CacheCall call) {
         State state = node.cluster().state();
         if (call.hasAwaitReaders()) {
-            answer(new Result.CacheReaders(state.timeMillis(), "", false));
+            answer(new Result.CacheReaders(state.timeMillis(), ""));
         } else if (call.getPoll().getJoinsCount() > 0) {
             List<Result.CacheChange> joined = call.getPoll().getJoinsList().stream()
                     .map(join -> new Result.CacheChange(join.getLease(), CacheKeys.ALL, CacheKeys.NONE, ""))

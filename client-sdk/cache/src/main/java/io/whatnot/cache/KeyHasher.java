@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the keys and groups of one cache into hashes, on which all processes agree. A database may take several spellings for one key, so
- * each also has the hash of its {@linkplain Collations#folded folded} text. Beside 0.6, which knows only the exact one, both are needed.
+ * each also has the hash of its {@linkplain Collations#folded folded} text. The exact hash is needed too, because folding follows the
+ * JVM's version of Unicode, so two processes may fold the same text differently.
  */
 final class KeyHasher {
     /** No writer has it, so a write of any group drops the entries that depend on it. */

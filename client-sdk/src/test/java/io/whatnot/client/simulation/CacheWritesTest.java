@@ -3,7 +3,6 @@ package io.whatnot.client.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.LeaseContext;
-import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.KeyHash;
@@ -17,13 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the writes of coherent caches cost, counted, and writes that lock stripes. */
+/** What the writes of coherent caches cost, counted, and how they reach the readers. */
 final class CacheWritesTest extends CacheCluster {
     private List<Instance> readers(String name, int count) {
         List<Instance> readers = IntStream.range(0, count)
@@ -135,57 +133,6 @@ final class CacheWritesTest extends CacheCluster {
         assertThat(List.of(reader, late)).allMatch(each -> each.cache.beginLoad(KEY, null) != null);
         assertThat(reader.load(KEY).isUnwrittenSince(snapshot)).isFalse();
         assertThat(reader.load(OTHER).isUnwrittenSince(snapshot)).isTrue();
-    }
-
-    // ---- beside 0.6, and beside other leases
-
-    private LeaseContext stripeLease(Instance of, UnaryOperator<LeaseRequest> options) {
-        CompletableFuture<LeaseContext> lease = options.apply(of.shop.lease("/products/coherent-cache/stripes/7"))
-                .acquireAsync();
-        await(lease);
-        return lease.join();
-    }
-
-    @Test
-    void aLockingWriterOfRelease06EmptiesTheCache() {
-        Entry<String> entry = reader.load(KEY);
-        Entry<String> other = reader.load(OTHER);
-        LeaseContext lock = stripeLease(writer, lease -> lease.label("writer of a cache"));
-        assertThat(entry.isCurrent()).isFalse();
-        await(lock.releaseAsync());
-        reader.load(NEIGHBOUR);
-        assertThat(entry.isCurrent()).isFalse();
-        assertThat(other.isCurrent()).isFalse();
-    }
-
-    @Test
-    void anUpdateOfRelease06HidesItsStripeAndExcludesOurs() {
-        Entry<String> other = reader.load(OTHER);
-        CompletableFuture<LeaseContext> old = reader.shop
-                .lease("/products/coherent-cache/updates/7")
-                .label("writer of a cache")
-                .acquireAsync();
-        await(old);
-        Update update = writer.update(KEY);
-        pass(1_000);
-
-        assertThat(reader.cache.beginLoad(NEIGHBOUR, null)).isNull();
-        assertThat(update.ready()).isNotDone();
-        long during = reader.process.nanoTime();
-        await(old.join().releaseAsync());
-        await(update.ready());
-        assertThat(reader.load(NEIGHBOUR).isUnwrittenSince(during)).isFalse();
-        assertThat(other.isCurrent()).isTrue();
-    }
-
-    @Test
-    void aWriteReachesAReaderWithoutNotices() {
-        reader.wire.isOfRelease06 = true;
-        writer.wire.isOfRelease06 = true;
-        Entry<String> entry = reader.load(KEY);
-
-        assertThat(await(writer.invalidate(KEY))).isLessThan(500);
-        assertThat(entry.isCurrent()).isFalse();
     }
 
     @Test

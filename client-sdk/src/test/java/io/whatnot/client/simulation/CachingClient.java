@@ -64,19 +64,12 @@ final class CachingClient {
                 dice.nextLong(1_500, CachingWorld.TTL_MILLIS_MAX),
                 dice.nextLong(1_000, 3_000),
                 dice.nextBoolean());
-        CacheCallFilter wire = new CacheCallFilter(world.cluster.network().wire(process));
-        if (dice.nextInt(8) == 0) { // for a while, it speaks as release 0.6 does
-            long fromNanos = dice.nextLong(5_000 * MILLI);
-            world.simulation.after(fromNanos, () -> wire.isOfRelease06 = true);
-            world.simulation.after(fromNanos + dice.nextLong(15_000 * MILLI), () -> wire.isOfRelease06 = false);
-            world.tally.count(Seen.CLIENTS_WITHOUT_NOTICES);
-        }
         this.client = Simulated.client(
                 Simulated.withIdleLimits(
                         options,
                         dice.nextInt(3) == 0 ? dice.nextInt(4) : 100,
                         dice.nextInt(4) == 0 ? dice.nextLong(100, 1_000) : CachingSimulator.IDLE_MILLIS_MAX),
-                wire,
+                world.cluster.network().wire(process),
                 process,
                 process.wallClock(),
                 process,

@@ -8,6 +8,7 @@ import io.whatnot.client.Put;
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.KeyHash;
 import io.whatnot.client.internal.coherence.read.Entry;
+import io.whatnot.client.internal.coherence.write.Mark;
 import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
@@ -224,14 +225,18 @@ final class MarksTest extends CacheCluster {
     }
 
     @Test
-    void theStandingMarkOfTheLatestReleaseHidesNothing() {
-        Entry<String> kept = load(reader, OTHER);
+    void aStoredMarkOfAnUnknownKindHidesAllKeysUntilItExpires() {
+        Entry<String> old = load(reader, OTHER);
+        Value stripe = Value.of(new byte[] {4, 7, 0, 0, 0, 1}, "");
         await(writer.shop.putAsync(
-                "/products/coherent-cache/marks/standing", Value.of(CacheKeys.STANDING.encode(), ""), Put.with()));
-        await(markKey().release());
+                "/products/coherent-cache/marks/standing", stripe, Put.with().ttl(Mark.TTL)));
+        pass(Mark.TTL.toMillis() - 2_000);
+        long snapshot = reader.process.nanoTime();
 
-        assertThat(kept.isCurrent()).isTrue();
-        assertThat(load(reader, KEY)).isNotNull();
+        assertThat(old.isCurrent()).isFalse();
+        assertThat(reader.cache.beginLoad(OTHER, null)).isNull();
+        pass(4_000);
+        assertThat(load(reader, OTHER).isUnwrittenSince(snapshot)).isFalse();
     }
 
     @Test

@@ -47,7 +47,6 @@ final class Tally {
         /** Loads of one cache that had a hit in another. */
         NESTED_LOADS,
         GROUP_WRITES,
-        CLIENTS_WITHOUT_NOTICES,
         UNCOVERED_LOADS,
         /** Loads that stored their value after a later write had returned. */
         OVERTAKEN_LOADS,

@@ -9,7 +9,6 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /**
  * What the cluster learns of the keys of a coherent cache: a list of hashes. An item has six bytes: its {@link Kind}, its stripe, and
@@ -25,22 +24,16 @@ public final class CacheKeys {
     public static final CacheKeys NONE = new CacheKeys(new long[0]);
     public static final CacheKeys ALL = new CacheKeys(new long[] {item(Kind.ALL, 0, 0)});
 
-    /** Beside 0.6: its writers put these items into a <i>standing mark</i>, which all readers ignore. */
-    public static final CacheKeys STANDING = new CacheKeys(IntStream.range(0, STRIPES)
-            .mapToLong(stripe -> item(Kind.STRIPE, stripe, 1))
-            .toArray());
-
     private static final int ITEM_BYTES = 6;
     private static final Kind[] KINDS = Kind.values();
 
-    /** What an item stands for. */
+    /** What an item stands for. The code 4 is reserved, because stored data of 0.6 has it. Like any unknown code, it stands for all keys. */
     public enum Kind {
         ALL(0),
         KEY(1),
         GROUP(2),
         /** The rules by which the writer has named the groups of the list. */
-        GROUPING(3),
-        STRIPE(4);
+        GROUPING(3);
 
         private final long code;
 
@@ -105,22 +98,6 @@ public final class CacheKeys {
         return union(List.of(this, more));
     }
 
-    /** Those items that are not in the other list. An item is not removed by one that covers it. */
-    public CacheKeys without(CacheKeys other) {
-        long[] kept = new long[items.length];
-        int count = 0;
-        int next = 0;
-        for (long item : items) {
-            while (next < other.items.length && other.items[next] < item) {
-                next++;
-            }
-            if (next == other.items.length || other.items[next] != item) {
-                kept[count++] = item;
-            }
-        }
-        return count == items.length ? this : new CacheKeys(Arrays.copyOf(kept, count));
-    }
-
     public static CacheKeys decode(ByteBuffer bytes) {
         if (bytes.remaining() % ITEM_BYTES != 0 || bytes.remaining() > ITEMS_MAX * ITEM_BYTES) {
             return ALL;
@@ -179,7 +156,7 @@ public final class CacheKeys {
         BitSet stripes = new BitSet(STRIPES);
         for (long item : items) {
             switch (kindOf(item)) {
-                case KEY, STRIPE -> stripes.set(stripeOf(item));
+                case KEY -> stripes.set(stripeOf(item));
                 case ALL, GROUP, GROUPING -> stripes.set(0, STRIPES);
             }
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public record CachePaths(String namespace, AbsolutePath root) {
-    /** Readers hold SHARED leases here. Beside 0.6: its writers may lock them out by EXCLUSIVE ones. */
+    /** Readers hold SHARED leases here. */
     public static final String STRIPES = "stripes";
 
     /** A running update holds an EXCLUSIVE lease on its stripes here. */
@@ -31,7 +31,6 @@ public record CachePaths(String namespace, AbsolutePath root) {
     private static final String OWN = "coherent-cache";
     private static final String SUBSCRIBER_LABEL = "subscriber of a cache, ";
     private static final Pattern SUBSCRIBER = Pattern.compile(SUBSCRIBER_LABEL + "([0-9]{1,9}) ms");
-    private static final Pattern STRIPE = Pattern.compile("[0-9]{1,3}");
 
     /** The cache at a path. */
     public static CachePaths of(String namespace, String path) {
@@ -69,14 +68,6 @@ public record CachePaths(String namespace, AbsolutePath root) {
                 && path.section(depth - 3).equals(OWN)
                 && (path.section(depth - 2).equals(MARKS)
                         || path.section(depth - 2).equals(WRITERS));
-    }
-
-    /** The keys that a lease on this path concerns: one stripe, or all. */
-    public static CacheKeys keysAt(AbsolutePath path) {
-        int stripe = STRIPE.matcher(path.name()).matches() ? Integer.parseInt(path.name()) : CacheKeys.STRIPES;
-        return stripe < CacheKeys.STRIPES
-                ? CacheKeys.of(CacheKeys.item(CacheKeys.Kind.STRIPE, stripe, 0))
-                : CacheKeys.ALL;
     }
 
     /** The label of the lease of a reader that serves for so long after the last answer to a poll. */

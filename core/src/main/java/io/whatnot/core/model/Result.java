@@ -684,8 +684,7 @@ public sealed interface Result {
      *
      * @param timeMillis a cluster time at or after that of the write
      * @param lagging describes a reader that may still serve old values; empty if there is none
-     * @param needsLock beside 0.6: its leader has not waited for the readers, because it found traces of an earlier release
      */
     @Internal
-    record CacheReaders(long timeMillis, String lagging, boolean needsLock) implements Result {}
+    record CacheReaders(long timeMillis, String lagging) implements Result {}
 }

@@ -40,13 +40,10 @@ final class CacheCodec {
     }
 
     static V1.CacheReaders.Builder encode(Result.CacheReaders readers) {
-        return V1.CacheReaders.newBuilder()
-                .setTime(readers.timeMillis())
-                .setLagging(readers.lagging())
-                .setNeedsLock(readers.needsLock());
+        return V1.CacheReaders.newBuilder().setTime(readers.timeMillis()).setLagging(readers.lagging());
     }
 
     static Result decode(V1.CacheReaders message) {
-        return new Result.CacheReaders(message.getTime(), message.getLagging(), message.getNeedsLock());
+        return new Result.CacheReaders(message.getTime(), message.getLagging());
     }
 }

@@ -275,7 +275,7 @@ public final class Generated {
                                 CacheKeys.of(CacheKeys.item(CacheKeys.Kind.KEY, random.nextInt(256), random.nextInt())),
                                 CacheKeys.ALL,
                                 name(20)))));
-        generate(Result.CacheReaders.class, () -> new Result.CacheReaders(number(), name(20), random.nextBoolean()));
+        generate(Result.CacheReaders.class, () -> new Result.CacheReaders(number(), name(20)));
     }
 
     private void accessCommands() {

@@ -27,8 +27,6 @@ public final class CacheHistory {
         WRITTEN,
         /** A mark has begun or ended. */
         MARKS,
-        /** Beside 0.6: one of its updates has. */
-        UPDATES,
         /** A reader has come or gone, which the other readers need not know. */
         READERS
     }
@@ -91,14 +89,8 @@ public final class CacheHistory {
             if (written.size() > 0) {
                 add(new Event(revision, cache, Kind.WRITTEN, written));
             }
-        } else if (event.note().equals(CachePaths.UPDATE_LABEL)) {
-            return; // its mark tells the readers
-        } else if (section.equals(CachePaths.UPDATES)) {
-            add(new Event(revision, cache, Kind.UPDATES, CacheKeys.NONE));
         } else if (locked.mode() == Mode.SHARED) {
             add(new Event(revision, cache, Kind.READERS, CacheKeys.NONE));
-        } else if (event.change() == Change.LOCKED) {
-            add(new Event(revision, cache, Kind.WRITTEN, CachePaths.keysAt(event.path())));
         }
     }
 

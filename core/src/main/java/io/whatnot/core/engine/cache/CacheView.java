@@ -1,7 +1,6 @@
 package io.whatnot.core.engine.cache;
 
 import io.whatnot.core.engine.cache.CacheHistory.Event;
-import io.whatnot.core.engine.cache.CacheLeases.Subscriber;
 import io.whatnot.core.engine.cache.Notices.Notice;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
@@ -30,7 +29,7 @@ final class CacheView {
     private final CacheHistory history;
 
     // Of the caches that have subscribers and were asked for, until they change.
-    private final Map<CachePaths, CacheLeases> leases = new HashMap<>();
+    private final Map<CachePaths, Map<Long, List<Subscriber>>> subscribers = new HashMap<>();
     private final Map<CachePaths, CacheKeys> hidden = new HashMap<>();
 
     private State state;
@@ -77,8 +76,8 @@ final class CacheView {
             if (event.kind() != CacheHistory.Kind.WRITTEN) {
                 hidden.remove(event.cache());
             }
-            if (event.kind() == CacheHistory.Kind.READERS || event.kind() == CacheHistory.Kind.UPDATES) {
-                leases.remove(event.cache());
+            if (event.kind() == CacheHistory.Kind.READERS) {
+                subscribers.remove(event.cache());
             }
         }
         return events;
@@ -86,7 +85,7 @@ final class CacheView {
 
     /** Call it if events were missed. */
     void forget() {
-        leases.clear();
+        subscribers.clear();
         hidden.clear();
     }
 
@@ -103,15 +102,11 @@ final class CacheView {
 
     /** By their sessions. */
     Map<Long, List<Subscriber>> subscribersOf(CachePaths cache) {
-        return leasesOf(cache).subscribers();
-    }
-
-    private CacheLeases leasesOf(CachePaths cache) {
-        CacheLeases known = leases.get(cache);
+        Map<Long, List<Subscriber>> known = subscribers.get(cache);
         if (known == null) {
-            known = CacheLeases.of(cache, state);
-            if (!known.subscribers().isEmpty()) {
-                leases.put(cache, known);
+            known = Subscriber.allOf(cache, state);
+            if (!known.isEmpty()) {
+                subscribers.put(cache, known);
             }
         }
         return known;
@@ -121,16 +116,15 @@ final class CacheView {
     CacheKeys hiddenIn(CachePaths cache) {
         CacheKeys known = hidden.get(cache);
         if (known == null) {
-            List<CacheKeys> lists = marksOf(cache);
-            lists.add(leasesOf(cache).updating());
-            known = CacheKeys.union(lists);
-            if (leases.containsKey(cache)) {
+            known = CacheKeys.union(marksOf(cache));
+            if (!subscribersOf(cache).isEmpty()) {
                 hidden.put(cache, known);
             }
         }
         return known;
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<CacheKeys> marksOf(CachePaths cache) {
         Map<AbsolutePath, CacheKeys> proposed = notices.marksOf(cache);
         List<CacheKeys> marks = new ArrayList<>(proposed.values());
@@ -152,7 +146,7 @@ final class CacheView {
                 }
             }
             if (items > ITEMS_READ_MAX) {
-                return new ArrayList<>(List.of(CacheKeys.ALL));
+                return List.of(CacheKeys.ALL);
             }
         }
         return marks;

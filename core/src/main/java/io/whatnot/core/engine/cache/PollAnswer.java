@@ -1,7 +1,6 @@
 package io.whatnot.core.engine.cache;
 
 import io.whatnot.core.engine.cache.CacheHistory.Event;
-import io.whatnot.core.engine.cache.CacheLeases.Subscriber;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.ErrorCode;

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the poll of each reader until it has news or is due, and knows what each has acknowledged. */
@@ -25,9 +24,6 @@ final class Polls {
         final long session;
         long revision;
         long notice;
-
-        /** Only release 0.6 does not. */
-        boolean takesNotices;
 
         /** No leader has given it an answer with a later time. */
         long answeredMillis;
@@ -79,7 +75,6 @@ final class Polls {
         tell(reader, Map.of()); // this poll replaces an earlier one
         long notice = view.notices.isOfThisTerm(poll.getAfter()) ? poll.getNotice() : 0;
         reader.held = sink;
-        reader.takesNotices = poll.hasNotice();
         reader.revision = Math.max(reader.revision, poll.getAfter());
         reader.notice = Math.max(reader.notice, notice);
         List<Event> missed = missedBy(session, poll, notice);
@@ -100,7 +95,7 @@ final class Polls {
 
     private @Nullable List<Event> missedBy(long session, V1.PollCaches poll, long notice) {
         List<Event> missed = poll.getAfter() == 0 ? new ArrayList<>(0) : view.eventsAfter(poll.getAfter());
-        if (missed != null && poll.getAfter() != 0 && poll.hasNotice()) {
+        if (missed != null && poll.getAfter() != 0) {
             missed.removeIf(event -> view.notices.covers(notice, event.revision()));
             missed.addAll(view.notices.pendingAfter(notice));
             if (poll.getNotice() != 0 && (notice == 0 || view.notices.wasRetractedAfter(notice))) {
@@ -112,7 +107,7 @@ final class Polls {
 
     /** The view has one more notice now. */
     void announced() {
-        tell(PollAnswer.newsIn(view.notices.pendingAfter(view.notices.last() - 1)), reader -> reader.takesNotices);
+        tell(PollAnswer.newsIn(view.notices.pendingAfter(view.notices.last() - 1)));
     }
 
     /** The view has these events now. A reader whose poll is held has had all notices of its caches. */
@@ -120,8 +115,7 @@ final class Polls {
         if (!events.isEmpty()) {
             List<Event> unheard = new ArrayList<>(events);
             unheard.removeIf(event -> view.notices.covers(view.notices.last(), event.revision()));
-            tell(PollAnswer.newsIn(unheard), reader -> reader.takesNotices);
-            tell(PollAnswer.newsIn(events), reader -> !reader.takesNotices);
+            tell(PollAnswer.newsIn(unheard));
         }
         if (isDueAt(view.state().timeMillis())) { // all together, so that one entry serves them
             dueMillis = Long.MAX_VALUE;
@@ -172,11 +166,11 @@ final class Polls {
 
     // ---- answers
 
-    private void tell(Map<CachePaths, CacheKeys> news, Predicate<Reader> whom) {
+    private void tell(Map<CachePaths, CacheKeys> news) {
         for (CachePaths cache : news.keySet()) {
             for (long session : view.subscribersOf(cache).keySet()) {
                 Reader reader = readers.get(session);
-                if (reader != null && whom.test(reader)) {
+                if (reader != null) {
                     tell(reader, news);
                 }
             }

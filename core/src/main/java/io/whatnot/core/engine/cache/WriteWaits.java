@@ -1,6 +1,5 @@
 package io.whatnot.core.engine.cache;
 
-import io.whatnot.core.engine.cache.CacheLeases.Subscriber;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
@@ -114,7 +113,7 @@ final class WriteWaits {
     }
 
     private static void end(Write write, String lagging) {
-        write.outcome.accept(new Result.CacheReaders(write.writtenMillis, lagging, false));
+        write.outcome.accept(new Result.CacheReaders(write.writtenMillis, lagging));
     }
 
     void refuseAll(Result refusal) {

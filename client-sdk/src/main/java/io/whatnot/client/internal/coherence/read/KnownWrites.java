@@ -15,11 +15,11 @@ public final class KnownWrites {
     /**
      * Keys and groups, and the rules by which their writers have named these groups.
      *
-     * @param hidesAll also for a stripe, in which an update of 0.6 is running. That outdates no entry, because its writers name their keys
+     * @param hidesAll whether the marks stand for all keys. That alone outdates no entry, because each mark has counted as a write of its keys
      */
     private record Marked(boolean hidesAll, CacheKeys items, boolean hasGroups, CacheKeys groupings) {
         static Marked of(CacheKeys all) {
-            CacheKeys items = all.only(kind -> kind != CacheKeys.Kind.ALL && kind != CacheKeys.Kind.STRIPE);
+            CacheKeys items = all.only(kind -> kind != CacheKeys.Kind.ALL);
             CacheKeys groupings = items.only(kind -> kind == CacheKeys.Kind.GROUPING);
             return new Marked(items.size() < all.size(), items, items.has(CacheKeys.Kind.GROUP), groupings);
         }
@@ -48,7 +48,7 @@ public final class KnownWrites {
     }
 
     /**
-     * Records writes for the client's next generation. Returns null if nobody reads the cache. It ignores the standing mark of 0.6.
+     * Records writes for the client's next generation. Returns null if nobody reads the cache.
      *
      * @param nowMarked null if that has not changed
      */
@@ -56,12 +56,11 @@ public final class KnownWrites {
     WriteTimes record(long generation, CacheKeys written, @Nullable CacheKeys nowMarked) {
         WriteTimes shared = times.get();
         if (shared != null) {
-            CacheKeys keys = written.without(CacheKeys.STANDING);
             // What was marked until now may have changed at any time.
-            shared.record(generation, marked.items.size() == 0 ? keys : keys.and(marked.items), marked.hidesAll);
+            shared.record(generation, marked.items.size() == 0 ? written : written.and(marked.items), marked.hidesAll);
         }
         if (nowMarked != null) {
-            marked = Marked.of(nowMarked.without(CacheKeys.STANDING));
+            marked = Marked.of(nowMarked);
         }
         return shared;
     }

@@ -154,7 +154,7 @@ public final class Subscription implements ChangePoller.Subscriber {
 
     // ---- beginning
 
-    /** It never waits in the queue, because it would keep the writers of other stripes waiting behind it. */
+    /** It never waits in the queue, because later requests would have to wait behind it. */
     private void acquire() {
         if (hasLeft) {
             close();

@@ -157,7 +157,7 @@ public final class WriteTimes {
 
     private void record(long item, Moment now) {
         switch (CacheKeys.kindOf(item)) {
-            case ALL, STRIPE -> {
+            case ALL -> {
                 cleared = now;
                 IntStream.range(0, CacheKeys.STRIPES).forEach(this::countDrop);
             }

@@ -152,14 +152,6 @@ final class Broadcast {
     private void awaited(long revision, Result result) {
         if (!(result instanceof Result.CacheReaders readers)) {
             failed(Errors.failureOf(result));
-        } else if (readers.needsLock()) {
-            end(
-                    new WhatnotException(
-                            ErrorCode.UNAVAILABLE,
-                            Outcome.UNKNOWN,
-                            "a leader of release 0.6 does not wait for the readers of "
-                                    + write.caches().get(0)
-                                    + ", which release 0.4 has used. Update that leader, or delete coherent-cache/notes there"));
         } else if (readers.lagging().isEmpty()) {
             end(null);
         } else if (leftMillis() > 0) {

@@ -1,6 +1,5 @@
 package io.whatnot.core.engine.cache;
 
-import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
@@ -15,28 +14,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the leases of one cache say.
+ * The lease of a reader of a cache.
  *
- * @param subscribers by their sessions. A session can have two for a moment, if the release of one is late
- * @param updating beside 0.6: the stripes in which one of its updates is running
+ * @param timeoutMillis for how long it serves after the time of its last answer
  */
-record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating) {
-    /** @param timeoutMillis for how long it serves after the time of its last answer */
-    record Subscriber(LeaseId lease, long timeoutMillis) {}
-
-    static CacheLeases of(CachePaths cache, State state) {
+record Subscriber(LeaseId lease, long timeoutMillis) {
+    /** The subscribers of a cache, by their sessions. A session can have two for a moment, if the release of one is late. */
+    static Map<Long, List<Subscriber>> allOf(CachePaths cache, State state) {
         Map<Long, List<Subscriber>> subscribers = new LinkedHashMap<>();
-        List<CacheKeys> updating = new ArrayList<>();
         List<Target> all = List.of(new Target(cache.root(), Scope.PREFIX, Mode.EXCLUSIVE));
         for (Lease lease : state.locks().heldAgainst(cache.namespace(), all, Owner.NOBODY)) {
             for (Target target : lease.targets()) {
-                if (!cache.equals(CachePaths.around(cache.namespace(), target.path()))) {
-                    continue;
-                }
-                if (cache.sectionOf(target.path()).equals(CachePaths.UPDATES)
-                        && !lease.label().equals(CachePaths.UPDATE_LABEL)) {
-                    updating.add(CachePaths.keysAt(target.path()));
-                } else if (target.mode() == Mode.SHARED) {
+                if (target.mode() == Mode.SHARED && cache.equals(CachePaths.around(cache.namespace(), target.path()))) {
                     long timeoutMillis = CachePaths.timeoutMillisOf(lease.label());
                     if (timeoutMillis > 0) {
                         subscribers
@@ -46,6 +35,6 @@ record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating) 
                 }
             }
         }
-        return new CacheLeases(subscribers, CacheKeys.union(updating));
+        return subscribers;
     }
 }
