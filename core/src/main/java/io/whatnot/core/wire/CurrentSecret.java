@@ -29,11 +29,6 @@ public final class CurrentSecret {
                 && trust.hasList();
     }
 
-    /** New connections show the certificate of this secret. Only for a rolling update from 0.6. */
-    public void show(ClusterSecret secret) {
-        secret.showBy(identity);
-    }
-
     /** The credentials of both ports of a node. They refuse a peer without the secret. */
     public ServerCredentials forPeers() {
         return TlsServerCredentials.newBuilder()

@@ -24,6 +24,9 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
     private static final Pattern INSTANCE = Pattern.compile("-?[0-9]+ ([0-9]{1,5})( outsider)?( .*)?");
     private static final String OUTSIDER = " outsider";
 
+    /** Beside 0.7: it takes a row that ends after the port for one of 0.6, and then accepts the key in a leftover row "secret". */
+    private static final String WITHOUT_KEY = " without-key";
+
     private final JdbcPeers peers;
     private final PeerTable table;
     private final String endpoint;
@@ -93,7 +96,7 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
         record.lookFirst();
         neighbours.uses(table.dialect());
         String content = nonce + " " + peerPort + (isOutsider ? OUTSIDER : "")
-                + (keys == null ? " without-key" : " " + keys.ownCertificate());
+                + (keys == null ? WITHOUT_KEY : " " + keys.ownCertificate());
         boolean wasMissing = !table.overwrite(endpoint, content);
         if (wasMissing && !table.insert(endpoint, content) && !table.overwrite(endpoint, content)) {
             throw table.wrongKey();
@@ -111,10 +114,6 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
     /** An operator's row may have a name such as {@code ticket:4711}. */
     static boolean isOfInstance(PeerTable.Row row) {
         return Endpoints.isOne(row.name()) && !row.content().strip().startsWith("-----BEGIN");
-    }
-
-    static boolean isOfRelease06(PeerTable.Row row) {
-        return row.content().matches("(-?[0-9]+ [0-9]+( outsider)?)?");
     }
 
     private static Entry entryOf(PeerTable.Row row) {

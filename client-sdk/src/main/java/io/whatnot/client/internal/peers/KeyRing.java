@@ -34,7 +34,6 @@ final class KeyRing implements ListedKeys {
     private final JdbcContext context;
     private final String own;
     private final CurrentSecret credentials;
-    private final SharedSecret shared;
 
     /** The accepted certificates, each with the time until which it stays if its row goes. The least recently listed are first. */
     private final Map<String, Long> listed = new LinkedHashMap<>();
@@ -47,11 +46,7 @@ final class KeyRing implements ListedKeys {
     /** The number of the last read; 0 if it has failed. */
     private long doneRead;
 
-    private long readAt;
     private long limitedUntil;
-
-    /** Until then it reads often, so that it soon stops to show and to accept the {@link SharedSecret}. */
-    private long sharedUntil;
 
     private int sign;
     private boolean isDue;
@@ -64,10 +59,7 @@ final class KeyRing implements ListedKeys {
         this.context = context;
         this.own = own.certificate();
         this.credentials = new CurrentSecret(own, this);
-        this.shared = new SharedSecret(own, credentials, table, context.log());
-        this.readAt = context.now();
-        this.sharedUntil = readAt;
-        this.limitedUntil = readAt - BURST * READ_MILLIS;
+        this.limitedUntil = context.now() - BURST * READ_MILLIS;
     }
 
     CurrentSecret credentials() {
@@ -84,7 +76,7 @@ final class KeyRing implements ListedKeys {
         long number = begin();
         try {
             List<PeerTable.Row> rows = table.readAll(Instances.ROWS_MAX);
-            take(number, rows, shared.follow(rows));
+            take(number, rows);
             return rows;
         } catch (IOException e) {
             failed();
@@ -94,7 +86,6 @@ final class KeyRing implements ListedKeys {
 
     private synchronized long begin() {
         isDue = false;
-        readAt = context.now();
         return ++begunReads;
     }
 
@@ -103,13 +94,13 @@ final class KeyRing implements ListedKeys {
         isDue = true;
     }
 
-    private synchronized void take(long number, List<PeerTable.Row> rows, String sharedCertificates) {
+    private synchronized void take(long number, List<PeerTable.Row> rows) {
         long now = context.now();
         listed.values().removeIf(until -> now - until >= 0);
         for (PeerTable.Row row : rows) {
             if (!row.content().contains("PRIVATE KEY")) {
                 accept(row.content(), JdbcDirectory.isOfInstance(row) ? now + LINGER_MILLIS : now);
-            } else if (!row.name().equals(SharedSecret.ROW) && !hasWarned) {
+            } else if (!hasWarned) {
                 hasWarned = true;
                 context.log()
                         .warn(
@@ -117,12 +108,8 @@ final class KeyRing implements ListedKeys {
                                 row.name());
             }
         }
-        accept(sharedCertificates, now + SharedSecret.LINGER_MILLIS);
-        if (shared.isInTable()) {
-            sharedUntil = now + 2 * SharedSecret.LINGER_MILLIS;
-        }
         doneRead = number;
-        hash = listed.keySet().hashCode() + Boolean.hashCode(shared.isInTable());
+        hash = listed.keySet().hashCode();
     }
 
     private void accept(String text, long until) {
@@ -160,8 +147,7 @@ final class KeyRing implements ListedKeys {
 
     /** See {@link io.whatnot.core.embedded.Directory#followKeys}. */
     synchronized void follow(int nextSign) {
-        boolean awaitsEnd = context.now() - sharedUntil < 0 && context.now() - readAt >= SharedSecret.POLL_MILLIS;
-        if (isDue || nextSign != sign || awaitsEnd) {
+        if (isDue || nextSign != sign) {
             sign = nextSign;
             readSoon();
         }

@@ -24,10 +24,6 @@ record Pod(Json json) {
         return json.textAt("metadata", "uid");
     }
 
-    String version() {
-        return json.textAt("metadata", "resourceVersion");
-    }
-
     /** Empty until the kubelet has reported it. */
     String address() {
         return json.textAt("status", "podIP");

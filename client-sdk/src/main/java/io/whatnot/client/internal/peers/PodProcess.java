@@ -18,14 +18,13 @@ import java.util.regex.Pattern;
  * can start again. So it notes a time at which it ran. The runs of a container never overlap, so any start or end after that
  * time proves its end. Both times come from the clock of the pod's machine.
  *
- * @param version a version of the pod that the process has read; only release 0.6 needs it
  * @param container empty if it is not known
  * @param ranAt a time at which the process ran, and not before any time that the status showed then
  */
-record PodProcess(String namespace, String pod, String uid, String version, String container, Instant ranAt) {
-    /** Instances of other versions read this from the record. Only add to its end. */
+record PodProcess(String namespace, String pod, String uid, String container, Instant ranAt) {
+    /** Instances of other versions read this from the record. Only add to its end. The version is optional, and only for stored data. */
     private static final Pattern EVIDENCE =
-            Pattern.compile("pod=([^/ ]+)/(\\S+) version=(\\S+) container=(\\S*) ran=([0-9]{1,15})(?: .*)?");
+            Pattern.compile("pod=([^/ ]+)/(\\S+)(?: version=\\S+)? container=(\\S*) ran=([0-9]{1,15})(?: .*)?");
 
     /** Describes this process. The pod must have been read in this process. */
     static PodProcess running(String namespace, Pod pod, Optional<String> named, Instant now) throws IOException {
@@ -43,8 +42,7 @@ record PodProcess(String namespace, String pod, String uid, String version, Stri
                     + " if this process runs in another container");
         }
         Instant shown = pod.lastChange(container);
-        return new PodProcess(
-                namespace, pod.name(), pod.uid(), pod.version(), container, now.isAfter(shown) ? now : shown);
+        return new PodProcess(namespace, pod.name(), pod.uid(), container, now.isAfter(shown) ? now : shown);
     }
 
     /** Empty if the identity is not one of a pod. */
@@ -58,13 +56,12 @@ record PodProcess(String namespace, String pod, String uid, String version, Stri
                 matcher.group(2),
                 identity.sandbox(),
                 matcher.group(3),
-                matcher.group(4),
-                Instant.ofEpochMilli(Long.parseLong(matcher.group(5)))));
+                Instant.ofEpochMilli(Long.parseLong(matcher.group(4)))));
     }
 
+    /** Beside 0.7: it reads no evidence that lacks a version, although it ignores the value. */
     String evidence() {
-        return "pod=" + namespace + "/" + pod + " version=" + version + " container=" + container + " ran="
-                + ranAt.toEpochMilli();
+        return "pod=" + namespace + "/" + pod + " version=0 container=" + container + " ran=" + ranAt.toEpochMilli();
     }
 
     Fate fate(KubernetesApi api) throws IOException {

@@ -143,7 +143,7 @@ final class KubernetesPeersTest {
         variables.put("WHATNOT_KUBERNETES_CONTAINER", " ");
         assertThat(peers().identify())
                 .isEqualTo(new Identity(
-                        "uid-me", "pod=prod/me version=50 container=app ran=1800000030500", "machine-1", "west"));
+                        "uid-me", "pod=prod/me version=0 container=app ran=1800000030500", "machine-1", "west"));
     }
 
     @Test

@@ -207,16 +207,6 @@ class FenceTest {
         assertThat(world.store.record().fenceMillis()).isZero();
     }
 
-    @Test
-    void theFencesComeBackAfterAnOlderReleaseHasWrittenTheRecord() {
-        World world = with(3);
-        world.store.set(world.store.record().text().replaceAll(" *fence_millis.*\n", ""));
-        assertThat(world.store.record().fenceMillis()).isZero();
-
-        world.pass(6_000);
-        assertThat(world.store.record().fenceMillis()).isEqualTo(20_000);
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSurvivorGoesOnAfterTheRecordWasRestoredOrDeleted(boolean isDeleted) {
@@ -383,7 +373,7 @@ class FenceTest {
     }
 
     @Test
-    void aRecoveryFollowsTheFenceOfRelease06() {
+    void aRecoveryFollowsTheFenceInAStoredRecordOfRelease06() {
         World world = with(3);
         world.running().forEach(SimulatedInstance::kill);
         world.pass(1_000);

@@ -11,7 +11,7 @@ import java.util.List;
  * What the platform keeps of a cluster. Whoever can help to commit an entry in its generation is among its voters.
  *
  * @param serial counts the writes
- * @param writtenMillis the writer's time of day; 0 if release 0.6 has written it
+ * @param writtenMillis the writer's time of day; 0 in stored data of 0.6 and earlier releases
  * @param term of the last leader that wrote; leaders of earlier terms may not write
  * @param ttlMillis no client counts on a lease for longer
  * @param topRevision the next epoch must begin above this revision
@@ -46,7 +46,7 @@ public record ClusterRecord(
 
     /**
      * No leader of its generation serves for longer than this after this version was written, unless it writes another. 0
-     * if there is no such time, because a voter has no fence. An older release drops the voters' times when it writes.
+     * if there is no such time, because a voter has no fence.
      */
     public long fenceMillis() {
         return voters.stream().anyMatch(voter -> voter.fenceMillis() == 0)
@@ -54,10 +54,10 @@ public record ClusterRecord(
                 : voters.stream().mapToLong(MemberProcess::fenceMillis).max().orElse(0);
     }
 
-    /** The time of the fence, if it is the same for all these voters, and they all apply it to their clients; otherwise 0. */
+    /** The time of the fence, if it is the same for all these voters; otherwise 0. */
     public static long fenceOfClients(List<MemberProcess> voters) {
         long millis = voters.isEmpty() ? 0 : voters.get(0).fenceMillis();
-        return voters.stream().allMatch(voter -> voter.fencesClients() && voter.fenceMillis() == millis) ? millis : 0;
+        return voters.stream().allMatch(voter -> voter.fenceMillis() == millis) ? millis : 0;
     }
 
     /** Whether it can only have been written before another record. */
@@ -97,7 +97,6 @@ public record ClusterRecord(
                         .setTopRevision(topRevision)
                         .setSoleHolder(hasSoleHolder)
                         .setProvisional(isProvisional)
-                        .setIncarnation("unknown")
                         .setFencesClients(fencesClients)
                         .setDoubted(isDoubted)
                         .addAllVoters(voters.stream().map(Messages::of).toList()));

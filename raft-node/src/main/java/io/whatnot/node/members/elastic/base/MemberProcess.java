@@ -8,13 +8,11 @@ import io.whatnot.node.members.elastic.seat.MemberId;
  *
  * @param processId random; stays when the process draws a new id
  * @param fenceMillis the time of its {@link Fence}; 0 if it has none
- * @param fencesClients whether it promises no client time beyond its fence; only release 0.6 does not
  */
-public record MemberProcess(
-        MemberId id, long processId, Platform.Identity identity, long fenceMillis, boolean fencesClients) {
+public record MemberProcess(MemberId id, long processId, Platform.Identity identity, long fenceMillis) {
     /** A member that has not described its process. */
     public static MemberProcess unknown(MemberId id) {
-        return new MemberProcess(id, 0, Platform.Identity.UNKNOWN, 0, false);
+        return new MemberProcess(id, 0, Platform.Identity.UNKNOWN, 0);
     }
 
     public boolean isKnown() {

@@ -123,7 +123,7 @@ public final class Messages {
                 .setMachine(process.identity().machine())
                 .setZone(process.identity().zone())
                 .setFenceMillis(process.fenceMillis())
-                .setFencesClients(process.fencesClients())
+                .setFencesClients(process.isKnown()) // Beside 0.7: see the field
                 .build();
     }
 
@@ -133,8 +133,7 @@ public final class Messages {
                 message.getProcess(),
                 new Platform.Identity(
                         message.getSandbox(), message.getEvidence(), message.getMachine(), message.getZone()),
-                message.getFenceMillis(),
-                message.getFencesClients());
+                message.getFenceMillis());
     }
 
     public static RaftGeneration of(Generation generation) {

@@ -123,7 +123,7 @@ public final class ThisInstance {
 
     public MemberProcess process() {
         return new MemberProcess(
-                id, processId, Objects.requireNonNullElse(identity, Platform.Identity.UNKNOWN), fence.millis(), true);
+                id, processId, Objects.requireNonNullElse(identity, Platform.Identity.UNKNOWN), fence.millis());
     }
 
     public Fence fence() {

@@ -27,7 +27,7 @@ class LostRowsModelTest {
 
     @ParameterizedTest
     @EnumSource(Accident.class)
-    void itHasTwoUnderTheRulesOfRelease06(Accident accident) {
+    void itHasTwoWithoutAnyRule(Accident accident) {
         assertTwoHolders(accident, EnumSet.allOf(Rule.class));
     }
 

@@ -72,16 +72,13 @@ final class KeysTest extends Directories {
     }
 
     @Test
-    void aDamagedSecretHindersNothing() throws Exception {
-        open(database.pool(), "mail", OWN).endpoints();
-        database.run("insert into TABLE values ('shop', 'secret', 1, 'sesame'), ('shop', '127.0.0.1:7402', 1, '1 0')");
+    void anOperatorsRowMayLookLikeAnEndpointAndHaveEscapedLineBreaks() throws Exception {
         insert(
                 "ticket:4711",
                 other.certificate().replace("\n", database.kind == TestDatabase.Kind.MYSQL ? "\\\\n" : "\\n"));
 
-        assertThat(instance.endpoints()).containsExactlyInAnyOrder(OWN, "127.0.0.1:7402");
+        assertThat(instance.endpoints()).containsExactly(OWN);
         handshake(other);
-        assertThat(warnings()).singleElement().asString().contains("is ignored").doesNotContain("sesame");
     }
 
     @Test
@@ -100,23 +97,13 @@ final class KeysTest extends Directories {
     }
 
     @Test
-    void theSecretOfRelease06CountsOnlyWhileAnInstanceOfItIsListed() throws Exception {
+    void theSecretInAStoredTableOfRelease06GivesNoAccess() throws Exception {
         insert("127.0.0.1:7402", "1 0");
         insert("secret", other.text());
-        instance.endpoints();
-        assertThatThrownBy(() -> handshake(other)).as("from a dump").hasMessageStartingWith("its certificate");
 
-        database.run("update TABLE set version = 2 where name = '127.0.0.1:7402'");
-        instance.endpoints();
-        handshake(other);
+        assertThat(instance.endpoints()).containsExactlyInAnyOrder(OWN, "127.0.0.1:7402");
 
-        database.run("delete from TABLE where name = '127.0.0.1:7402'");
-        instance.endpoints();
-        assertThat(database.column("name", "1 = 1")).containsExactly(OWN);
-        handshake(other); // another instance may not have noticed yet
-
-        skip(Duration.ofSeconds(20));
-        instance.endpoints();
         assertThatThrownBy(() -> handshake(other)).hasMessageStartingWith("its certificate");
+        assertThat(warnings()).singleElement().asString().contains("\"secret\"", "Delete it");
     }
 }

@@ -73,7 +73,7 @@ final class RecordEvidenceTest extends Directories {
     }
 
     @Test
-    void norIsOneOfRelease06() throws Exception {
+    void norIsAStoredOneWithoutAStamp() throws Exception {
         database.run("update TABLE set content = 'ended' where name = 'record'");
 
         assertThat(atNextStart().isIntact()).isFalse();
