@@ -15,10 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Exchanges the lists of users that nodes keep outside their state. The question is a field of {@link LevelRequest},
- * because an older node ignores an unknown field, but closes its stream at an unknown message.
- */
+/** Exchanges the lists of users that nodes keep outside their state. The question is a field of {@link LevelRequest}. */
 final class UserLists {
     private static final long ANSWER_MILLIS = 2_000;
 
@@ -68,9 +65,6 @@ final class UserLists {
         if (!(response instanceof LevelResponse answer)) {
             return StoredUsers.unknown(
                     voter, failure == null ? "unexpected answer" : String.valueOf(failure.getMessage()), true);
-        }
-        if (!answer.hasUsers()) {
-            return StoredUsers.unknown(voter, "its version is too old to tell", false);
         }
         UsersOfNode users = answer.getUsers();
         return users.getStarting()

@@ -25,7 +25,7 @@ export const lockKind = ({ target }) => {
 
 const age = (lock, time) => duration(time - Number(lock.since ?? 0));
 
-/** The request may have been granted since the operator saw it. Below feature level 15 the cluster can't check that, so the page does. */
+/** The request may have been granted since the operator saw it. Beside 0.7: its leader may keep the cluster at level 14, which can't check that, so the page does. */
 const cancel = async (request, namespace) => {
   const { session, sequence, target: { path } } = request;
   try {

@@ -106,14 +106,14 @@ final class QuietService {
         return slowest;
     }
 
-    /** A key in the table, and the instances' certificates. Release 0.6 accepts only its row "secret", so that comes first. */
+    /** A key in the table, and the instances' certificates. */
     private String secret() throws SQLException {
         try (Connection connection = QuietInstance.peersOf(system).getConnection();
                 Statement statement = connection.createStatement()) {
             StringBuilder rows = new StringBuilder();
             String cluster = "";
-            try (ResultSet row = statement.executeQuery(
-                    "select cluster_name, content from whatnot_peers where name = 'secret' or name like '%:%'")) {
+            try (ResultSet row =
+                    statement.executeQuery("select cluster_name, content from whatnot_peers where name like '%:%'")) {
                 while (row.next()) {
                     cluster = row.getString(1);
                     rows.append(row.getString(2));

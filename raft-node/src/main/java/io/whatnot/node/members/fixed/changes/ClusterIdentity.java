@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Founders store it at the bootstrap, and other members when they find it in the state. The leader puts it there from
  * feature level 12 on, and again after the state was lost.
  *
- * <p>A cluster that an older version has bootstrapped has no id. Its leader chooses one, but only after all members
+ * <p>The stored data of the first releases has no id. Its leader chooses one, but only after all members
  * have answered that they know none.
  *
  * <p>Founders derive the id from their nonces.
@@ -138,7 +138,7 @@ public final class ClusterIdentity {
         checkLater();
     }
 
-    /** A founder chooses the id of its bootstrap: an older version may have dropped it from the metadata of all nodes. */
+    /** A founder chooses the id of its bootstrap: the stored metadata of all nodes may lack it. */
     private long choose() {
         RaftMetadata known = metadata.metadata();
         return known.founders().isEmpty() ? new SecureRandom().nextLong() | 1 : RaftMetadata.idOf(known.founders());

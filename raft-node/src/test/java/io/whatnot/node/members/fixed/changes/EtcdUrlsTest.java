@@ -25,7 +25,7 @@ final class EtcdUrlsTest {
     @Test
     void silentMembersAreAskedSoonAndTheOthersRarely() {
         urls.advertise("http://a:2379");
-        urls.heard("b:1", ""); // as a node of an earlier release answers
+        urls.heard("b:1", ""); // as a node without a port for etcd answers
 
         scheduler.pass(EtcdUrls.FIRST_PAUSE_MILLIS);
         assertThat(asked).containsExactly("c:1", "c:1");

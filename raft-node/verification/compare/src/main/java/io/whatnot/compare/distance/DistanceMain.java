@@ -82,9 +82,7 @@ public final class DistanceMain {
         Map<Operation, String> column = new EnumMap<>(Operation.class);
         for (String name : offered.split(" ", -1)) {
             Operation operation = Operation.valueOf(name);
-            if (setup != Setup.RELEASE || operation != Operation.ANNOTATION) { // beside 0.6, which ignores it
-                column.put(operation, measure(operation, caller, partner, idlePacketsPerNano));
-            }
+            column.put(operation, measure(operation, caller, partner, idlePacketsPerNano));
         }
         hosts.forEach(Dialogue::stop);
         if (servers != null) {

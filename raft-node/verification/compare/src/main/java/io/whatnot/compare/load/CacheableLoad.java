@@ -3,7 +3,6 @@ package io.whatnot.compare.load;
 import io.whatnot.compare.clients.Connections;
 import io.whatnot.spring.CoherentCacheAdvice;
 import io.whatnot.spring.CoherentCacheManager;
-import java.io.Serializable;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -45,9 +44,9 @@ public final class CacheableLoad {
         }
     }
 
-    /** The fields of a usual entity. Release 0.6 copies only what is Serializable. */
-    @SuppressWarnings({"serial", "UnusedVariable"})
-    public static final class Customer implements Serializable {
+    /** The fields of a usual entity. */
+    @SuppressWarnings("UnusedVariable")
+    public static final class Customer {
         long id = 1_000_000;
         int version = 1;
         int visits = 17;
@@ -76,7 +75,6 @@ public final class CacheableLoad {
     }
 
     public static Load ofCopies(CoherentCacheManager caches, Connections connections) throws Exception {
-        caches.storeByCopy(name -> true); // 0.6 has another default
         CacheLoads counter = new CacheLoads();
         Values values = valuesIn(caches, counter, connections);
         return counter.hits(1_000, key -> values.customer(key).note);
