@@ -25,6 +25,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.whatnot.client.internal.ManagerBuilder;
 import io.whatnot.client.internal.callback.CallbackExecutor;
+import io.whatnot.client.internal.callback.PlatformRelay;
 import io.whatnot.client.internal.peers.KubernetesPeers;
 import io.whatnot.client.internal.wire.NettyChannels;
 import io.whatnot.core.model.LeaseId;
@@ -284,7 +285,8 @@ final class ArchitectureTest {
     void onlyTheBuilderAndTheChannelsMakeThreads() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(ManagerBuilder.class, CallbackExecutor.class) // its pool has the builder's factory
+                // The pools of the last two have the builder's factory.
+                .doNotBelongToAnyOf(ManagerBuilder.class, CallbackExecutor.class, PlatformRelay.class)
                 .and()
                 .resideOutsideOfPackage(NettyChannels.class.getPackageName())
                 .should()

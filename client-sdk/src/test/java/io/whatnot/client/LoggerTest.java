@@ -107,7 +107,7 @@ final class LoggerTest {
         try (NamespaceManager manager =
                 NamespaceManager.builder().withLogger(log).connect("127.0.0.1:1")) {
             manager.namespace("own", Accuracy.LOCAL).put("/x", Value.of("1"));
-            assertThat(log.from("SessionKeeper")).isPresent();
+            await().untilAsserted(() -> assertThat(log.from("SessionKeeper")).isPresent());
         }
     }
 

@@ -14,6 +14,7 @@ import io.whatnot.client.internal.base.Durations;
 import io.whatnot.client.internal.base.IdleLimits;
 import io.whatnot.client.internal.callback.CallbackExecutor;
 import io.whatnot.client.internal.callback.CallbackPools;
+import io.whatnot.client.internal.callback.PlatformRelay;
 import io.whatnot.client.internal.embedded.ClusterOptions;
 import io.whatnot.client.internal.embedded.DeclaredState;
 import io.whatnot.client.internal.embedded.LazyManager;
@@ -469,13 +470,17 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     private static ClientManager build(
             ClientOptions options,
             Wire wire,
-            Scheduler scheduler,
+            Scheduler timers,
             InstantSource wallClock,
             Consumer<String> onNamespace,
             Runnable release) {
+        PlatformRelay relay = new PlatformRelay(daemonFactory("whatnot-relay-"));
+        Scheduler scheduler = relay.guarding(timers);
         ThreadFactory callbackThreads = daemonFactory("whatnot-callback-");
-        CallbackPools callbacks = new CallbackPools(threadsMax ->
-                new CallbackExecutor(options.logger(CallbackExecutor.class), scheduler, callbackThreads, threadsMax));
+        CallbackPools callbacks = new CallbackPools(
+                relay,
+                threadsMax -> new CallbackExecutor(
+                        options.logger(CallbackExecutor.class), scheduler, callbackThreads, threadsMax));
         SecureRandom random = new SecureRandom();
         LazyManager own = new LazyManager(() -> {
             ManagerBuilder local = new ManagerBuilder();
@@ -500,6 +505,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                     wire.close();
                     release.run();
                     callbacks.close();
+                    relay.close();
                 });
     }
 

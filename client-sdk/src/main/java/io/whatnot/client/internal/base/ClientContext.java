@@ -46,7 +46,7 @@ public record ClientContext(
     }
 
     public Logger logger(Class<?> of) {
-        return options.logger(of);
+        return new DeferredLogger(options.logger(of), lock, callbacks);
     }
 
     public long nanoTime() {

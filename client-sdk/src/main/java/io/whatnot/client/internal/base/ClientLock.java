@@ -3,7 +3,6 @@ package io.whatnot.client.internal.base;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,6 +14,9 @@ import org.slf4j.Logger;
  * {@link #later}. Effects run without the lock, one at a time, in the order of the changes. The queue has no thread: a
  * thread that releases the lock runs the effects, unless another thread already does. So an effect may not have run yet
  * when {@link #run} returns. An effect must not block or call the user's code, because all later effects wait for it.
+ *
+ * <p>Heartbeats need this lock and these effects, and must not depend on the scheduler of virtual threads. So a change
+ * must not block either, and a virtual thread runs no effects: the executor passes them to a platform thread.
  */
 public final class ClientLock {
     /**
@@ -25,7 +27,7 @@ public final class ClientLock {
 
     private final Logger log;
     private final GatheringExecutor callbacks;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final PlatformFirstLock lock = new PlatformFirstLock();
     private final Queue<Runnable> effects = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isRunningEffects = new AtomicBoolean();
 
@@ -59,6 +61,11 @@ public final class ClientLock {
     public void later(Runnable effect) {
         assert lock.isHeldByCurrentThread() : "only a change under the lock may queue an effect";
         effects.add(effect);
+    }
+
+    /** Whether the current thread holds the lock. */
+    boolean isHeld() {
+        return lock.isHeldByCurrentThread();
     }
 
     /** Whether all effects that were queued so far have run. */

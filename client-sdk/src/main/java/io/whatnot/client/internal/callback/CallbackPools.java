@@ -11,11 +11,16 @@ public final class CallbackPools implements GatheringExecutor {
     /** A listener takes one thread at a time, and a connection has at most 10,000 watches. */
     private static final int LISTENER_THREADS_MAX = 10_000;
 
+    private final Executor relay;
     private final CallbackExecutor callbacks;
     private final CallbackExecutor listeners;
 
-    /** Takes a function that makes an executor with at most so many threads. */
-    public CallbackPools(IntFunction<CallbackExecutor> executors) {
+    /**
+     * @param relay see {@link PlatformRelay}
+     * @param executors makes an executor with at most so many threads
+     */
+    public CallbackPools(Executor relay, IntFunction<CallbackExecutor> executors) {
+        this.relay = relay;
         this.callbacks = executors.apply(CALLBACK_THREADS_MAX);
         this.listeners = executors.apply(LISTENER_THREADS_MAX);
     }
@@ -23,7 +28,7 @@ public final class CallbackPools implements GatheringExecutor {
     /** Runs a callback. */
     @Override
     public void execute(Runnable task) {
-        callbacks.execute(task);
+        relay.execute(() -> callbacks.execute(task));
     }
 
     /** For the listeners of watches, topics and subtree caches. */
@@ -33,7 +38,7 @@ public final class CallbackPools implements GatheringExecutor {
 
     @Override
     public void gather(Runnable adding) {
-        listeners.gather(() -> callbacks.gather(adding));
+        relay.execute(() -> listeners.gather(() -> callbacks.gather(adding)));
     }
 
     /** See {@link CallbackExecutor#close}. */
