@@ -48,6 +48,22 @@ final class BeliefTest {
         assertThat(lease.isHeld()).isFalse();
     }
 
+    /** A lagging follower answers a first attempt with the time of any entry that has its number. */
+    @Test
+    void aWaitingRequestThatIsSentAgainIsNoFirstAttempt() {
+        cluster.client().namespace("shop").lease("/x").acquireAsync().join();
+        ns.lease("/x").acquireAsync();
+        FakeCall first = a.calls(FakeCall.of(LeaseCommand.Acquire.class)).getLast();
+
+        a.cannotBeReached();
+        cluster.clock.passMillis(500);
+
+        FakeCall again = b.call(FakeCall.of(LeaseCommand.Acquire.class));
+        assertThat(again.sequence()).isEqualTo(first.sequence());
+        assertThat(first.isFirstAttempt()).isTrue();
+        assertThat(again.isFirstAttempt()).isFalse();
+    }
+
     @Test
     void aRequestThatTookLongToArriveIsToldByTheClusterTimeInItsAnswer() {
         ns.putAsync("/y", Value.of("1"), Put.with()).join();

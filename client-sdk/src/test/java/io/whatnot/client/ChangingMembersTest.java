@@ -121,16 +121,17 @@ final class ChangingMembersTest {
         List<String> old = members(0);
         stallMillis();
         vanish(old);
-        own.every(anything(), FakeNode.noLeader());
+        own.every(FakeCall.anAttachment().negate(), FakeNode.noLeader());
         cluster.members = Stream.concat(old.stream(), Stream.of(OWN)).toList();
         cluster.lead(null);
         waitsFor = "it waits for m0:1";
         cluster.clock.passMillis(20_000);
+        int connects = own.connects();
         CompletableFuture<?> put = put();
         cluster.clock.passMillis(40_000);
 
         assertThat(client.health().problem()).contains("this instance has no cluster: it waits for m0:1");
-        assertThat(old.subList(1, 5)).allMatch(member -> cluster.node(member).connects() == 0);
+        assertThat(own.connects()).as("it has never left").isEqualTo(connects);
 
         own.asUsual();
         waitsFor = "";

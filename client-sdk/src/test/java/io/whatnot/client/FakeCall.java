@@ -96,6 +96,10 @@ public final class FakeCall {
         return request().sequence();
     }
 
+    public boolean isFirstAttempt() {
+        return message.getFirstAttempt();
+    }
+
     public V1.Attach asAttachment() {
         return message.getAttach();
     }

@@ -43,6 +43,9 @@ public final class FakeCluster implements Wire {
     /** The members that its nodes report; none unless the test names them. */
     List<String> members = List.of();
 
+    /** Those that commit entries on arrival. */
+    List<String> earlyMembers = List.of();
+
     private @Nullable String leader;
     private long stoodStillMillis;
     private double rate = 1;
@@ -155,6 +158,7 @@ public final class FakeCluster implements Wire {
                 .setEndpoint(leader == null ? "" : leader)
                 .setHere(asToldBy.equals(leader))
                 .addAllMembers(members)
+                .addAllEarlyMembers(earlyMembers)
                 .build();
     }
 

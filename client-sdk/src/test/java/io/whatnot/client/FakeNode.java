@@ -47,6 +47,7 @@ public final class FakeNode {
     private final List<Rule> rules = new ArrayList<>();
     private Door door = Door.OPEN;
     private boolean silent;
+    private boolean hasLostTheLeader;
     private boolean startsWatches = true;
     private boolean sendsEmptyStates;
     private long behindBy;
@@ -168,10 +169,31 @@ public final class FakeNode {
                 .setEndpoint(leader)
                 .setHere(leader.equals(endpoint))
                 .addAllMembers(cluster.members)
+                .addAllEarlyMembers(cluster.earlyMembers)
                 .build();
         List.copyOf(connections)
                 .forEach(connection ->
                         connection.reply(V1.ControlReply.newBuilder().setLeader(hint)));
+    }
+
+    /** Unlike the other nodes, it knows no leader, and refuses all calls that need one. */
+    public void losesTheLeader() {
+        hasLostTheLeader = true;
+        asUsual();
+        every(FakeCall.anAttachment().negate(), noLeader());
+        hint("");
+        List.copyOf(calls).forEach(FakeCall.leaderLost());
+    }
+
+    public void findsTheLeader() {
+        hasLostTheLeader = false;
+        asUsual();
+        hint(leader().getEndpoint());
+    }
+
+    private V1.Leader leader() {
+        V1.Leader known = cluster.leader(endpoint);
+        return hasLostTheLeader ? known.toBuilder().clearEndpoint().build() : known;
     }
 
     /** It has applied so much less than the others. */
@@ -404,7 +426,7 @@ public final class FakeNode {
             if (frame.hasHello()) {
                 hello = frame.getHello();
                 if (!silent) {
-                    reply(V1.ControlReply.newBuilder().setLeader(cluster.leader(endpoint)));
+                    reply(V1.ControlReply.newBuilder().setLeader(leader()));
                 }
             }
             frame.getCallsList().forEach(call -> take(new FakeCall(FakeNode.this, this, call)));
@@ -414,6 +436,7 @@ public final class FakeNode {
             if (!silent && !swallowed) {
                 reply(frame.setRevision(Math.max(0, cluster.state().revision() - behindBy))
                         .setRecoveryLeftMillis(RecoveryProgress.leftMillis(cluster.state(), cluster.timeMillis()))
+                        .setOwnedMax(cluster.state().settings().ownedMax())
                         .setClusterId(clusterId)
                         .build());
             }

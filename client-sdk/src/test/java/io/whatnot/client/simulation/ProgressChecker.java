@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Checks that in a quiet time nobody waits for an idle lease (C2), or in a circle (C3). Who waits for whom follows from the
@@ -67,12 +68,18 @@ final class ProgressChecker {
                 world.exclusion.open().stream().filter(Attempt::isTrusted).toList();
         Set<Attempt> blocked = blocked(uses);
         List<Passing> passing = new ArrayList<>();
-        for (Attempt request : waiting) {
+        Set<Attempt> lackingCapacity = waiting.stream()
+                .filter(request -> world.refusals.mayFillTheSession(request, world.nanos()))
+                .collect(Collectors.toSet());
+        List<Attempt> inTheCluster = waiting.stream()
+                .filter(request -> !lackingCapacity.contains(request))
+                .toList();
+        for (Attempt request : inTheCluster) {
             if (!blocked.contains(request)) {
                 if (world.nanos() >= repeatsUntilNanos) {
                     passing.add(new Passing(GRANTED, request));
                 }
-            } else if (isInACircle(request, waiting, uses)) {
+            } else if (isInACircle(request, inTheCluster, uses)) {
                 passing.add(new Passing(BROKEN, request));
             }
         }

@@ -55,19 +55,22 @@ final class RefusalChecker {
                                         && other.answeredNanos >= request.askedNanos - LAG_NANOS),
                         WORKS,
                         words);
-            case RESOURCE_EXHAUSTED -> {
-                int targets = recent.stream()
-                        .filter(other -> other.process == request.process)
-                        .flatMap(other -> other.targets.stream())
-                        .mapToInt(target -> target.mode() == Mode.SHARED ? 2 : 1) // a shared use may need a copy
-                        .sum();
-                long registrations = world.caches.stream()
-                        .filter(cache -> cache.isWriterOf(request.process))
-                        .count();
-                require(targets + registrations > world.ownedMax, IDLE, words);
-            }
+            case RESOURCE_EXHAUSTED -> require(mayFillTheSession(request, request.askedNanos), IDLE, words);
             default -> require(false, WORKS, words);
         }
+    }
+
+    /** Whether the calls of the request's client since that time may need more than its session allows. */
+    boolean mayFillTheSession(Attempt request, long sinceNanos) {
+        int targets = aliveSince(sinceNanos).stream()
+                .filter(other -> other.process == request.process)
+                .flatMap(other -> other.targets.stream())
+                .mapToInt(target -> target.mode() == Mode.SHARED ? 2 : 1) // a shared use may need a copy
+                .sum();
+        long registrations = world.caches.stream()
+                .filter(cache -> cache.isWriterOf(request.process))
+                .count();
+        return targets + registrations > world.ownedMax;
     }
 
     /** A write has failed that names no use, or one that was open until the answer. */

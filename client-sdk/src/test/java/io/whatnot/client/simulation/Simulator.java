@@ -302,6 +302,7 @@ final class Simulator {
                 quietAfter(briefly);
                 cluster.log().lag(node, briefly);
             }
+            case RECONNECT_TO_LAGGING -> reconnectToLagging(briefly);
             case INSTALL -> {
                 quietAfter(2 * briefly);
                 cluster.log().lag(node, 2 * briefly);
@@ -371,6 +372,17 @@ final class Simulator {
             case LATE_CREDENTIALS -> cluster.network().delayCredentials(victim, 2 * briefly);
             default -> throw new AssertionError(step);
         }
+    }
+
+    /** The followers then apply the first attempts of requests that the clients have already sent again. */
+    private void reconnectToLagging(long nanos) {
+        quietAfter(nanos);
+        cluster.names().stream()
+                .filter(node -> !node.equals(cluster.log().leader()))
+                .forEach(follower -> cluster.log().lag(follower, nanos));
+        simulation.after(
+                nanos - Math.min(nanos / 2, 100 * MILLI),
+                () -> clients.forEach(client -> cluster.network().breakLines(client.process())));
     }
 
     private void cut(String node, SimulatedProcess client, SplittableRandom dice, long nanos) {

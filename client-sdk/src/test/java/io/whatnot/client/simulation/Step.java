@@ -51,6 +51,8 @@ record Step(long gapNanos, Kind kind, int who, long dice) {
         ISOLATE(-3),
         KILL(-4),
         LAG(-4),
+        /** All followers lag, and the clients reconnect shortly before these catch up. */
+        RECONNECT_TO_LAGGING(-6),
         INSTALL(-6),
         STALL_NODE(-4),
         STALL_LEADER(-2),

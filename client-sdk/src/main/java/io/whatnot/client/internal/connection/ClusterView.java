@@ -37,7 +37,12 @@ public final class ClusterView {
     private final List<Runnable> newClusterListeners = new ArrayList<>();
     private KnownRevisions revisions = new KnownRevisions();
     private @Nullable String leader;
+
+    /** The last leader that a node has named, also if it has failed since. */
+    private @Nullable String lastLeader;
+
     private int turn;
+    private int detours;
     private long nextRebalanceNanos;
 
     /** Whether a node has last said that the own instance commits entries on arrival. */
@@ -86,6 +91,7 @@ public final class ClusterView {
     /** Records the leader that a node reported; null if that node knows no leader. */
     void leaderIs(@Nullable String endpoint) {
         leader = endpoint;
+        lastLeader = endpoint == null ? lastLeader : endpoint;
         if (endpoint != null && nodes.size() < context.options().endpoints().size() + MEMBERS_MAX) {
             nodes.computeIfAbsent(endpoint, each -> new KnownNode(each, false));
         }
@@ -296,6 +302,20 @@ public final class ClusterView {
      */
     boolean isBestToWaitAt(String endpoint) {
         return isOwnInstance(endpoint) && (!onlyShowsTheWay(node(endpoint)) || good().isEmpty());
+    }
+
+    /**
+     * Returns another member, a different one each time, that may have the leader which the own instance has lost; null if all
+     * have failed lately. That leader is the last choice, because the client shares its host with the own instance.
+     */
+    @Nullable
+    String nextDetour() {
+        List<String> others = new ArrayList<>(good());
+        others.remove(ownInstance);
+        if (others.size() > 1) {
+            others.remove(lastLeader);
+        }
+        return others.isEmpty() ? null : others.get(Math.floorMod(detours++, others.size()));
     }
 
     /**

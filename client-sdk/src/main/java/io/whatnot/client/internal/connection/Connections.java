@@ -22,6 +22,9 @@ import org.slf4j.Logger;
  * <p>If the connection breaks, the client tries the next node. In all other cases it first opens a candidate, and moves
  * when that answers. If the reason was silence, it moves only if the first node is still silent by then. The cause may
  * be that this process is slow, and sending every call again would make it slower.
+ *
+ * <p>If the own instance has lost the leader, the client usually waits there for the election. But only the link between
+ * their two hosts may be broken. So it also asks the other members, and moves to one that has a leader and can forward.
  */
 final class Connections {
     private static final long LOOK_MILLIS = 100;
@@ -34,6 +37,12 @@ final class Connections {
     private static final Backoff TRIES_OF_LEADER = new Backoff(6_000, 96_000);
     /** How long a node may keep reporting that it can't reach the leader before the client tries another node. */
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** The pause between the questions to other members, while the own instance has no leader. */
+    private static final long DETOUR_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How long the client then stays away before it asks its own instance again. */
+    private static final long DETOUR_MILLIS = 3_000;
+
     /** Log a warning after no node was reachable for this long, because callers notice only when they time out. */
     private static final long UNREACHED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -64,13 +73,19 @@ final class Connections {
         boolean isBusy();
     }
 
+    /** When a candidate that answers replaces the current connection. */
+    private enum Condition {
+        ALWAYS,
+        IF_CURRENT_IS_SILENT,
+        IF_IT_HAS_A_LEADER
+    }
+
     /**
-     * A connection that replaces the current one when it answers.
+     * A connection that may replace the current one when it answers.
      *
      * @param reason for the log
-     * @param isStandby whether it is used only if the current connection is still silent by then
      */
-    private record Candidate(ControlConnection connection, String reason, boolean isStandby) {}
+    private record Candidate(ControlConnection connection, String reason, Condition condition) {}
 
     /**
      * Consecutive failures to reach any node.
@@ -97,8 +112,8 @@ final class Connections {
     /** The client does not return to its own instance before this time. */
     private long ownAgainNanos;
 
-    /** The leader that the own instance has last named, until the client has tried it. */
-    private @Nullable String lostLeader;
+    /** The client asks no other member for a leader before this time. */
+    private long nextDetourNanos;
 
     /** Since when the node reports that it reaches no leader. */
     private OptionalLong leaderlessSinceNanos = OptionalLong.empty();
@@ -114,6 +129,7 @@ final class Connections {
         this.view = view;
         this.listener = listener;
         this.ownAgainNanos = context.nanoTime();
+        this.nextDetourNanos = context.nanoTime();
         this.nextAttempt = context.timer(this::attempt);
         this.nextMove = context.timer(this::goToBest);
         this.nextLook = context.timer(this::look);
@@ -156,7 +172,8 @@ final class Connections {
             distrust(current.endpoint);
             distrust(other);
             // A new connection to the same node always replaces the silent one, which is probably broken.
-            candidate = new Candidate(connect(other), lastFailure, !other.equals(current.endpoint));
+            Condition condition = other.equals(current.endpoint) ? Condition.ALWAYS : Condition.IF_CURRENT_IS_SILENT;
+            candidate = new Candidate(connect(other), lastFailure, condition);
         }
     }
 
@@ -210,7 +227,7 @@ final class Connections {
         boolean isFirst = !from.isOpen();
         from.heard();
         from.revision = Math.max(from.revision, frame.getRevision());
-        if (isFirst && !opened(from)) {
+        if (isFirst && !opened(from, frame.getLeader())) {
             return;
         }
         if (frame.hasLeader() && context.options().followLeader()) {
@@ -224,12 +241,12 @@ final class Connections {
             String reason = from.endpoint + " is more than a second behind the leader";
             view.good().stream()
                     .findFirst()
-                    .ifPresent(other -> candidate = new Candidate(connect(other), reason, false));
+                    .ifPresent(other -> candidate = new Candidate(connect(other), reason, Condition.ALWAYS));
         }
     }
 
     /** Handles the first frame of a connection, and returns whether calls now go there. */
-    private boolean opened(ControlConnection now) {
+    private boolean opened(ControlConnection now, V1.Leader itsLeader) {
         log.debug("connected to {}", now.endpoint);
         view.answered(now.endpoint);
         String reason = lastFailure;
@@ -237,8 +254,15 @@ final class Connections {
             Candidate chosen = candidate;
             ControlConnection old = Objects.requireNonNull(current);
             candidate = null;
-            if (chosen.isStandby && !old.isSilent()) { // the old node or this process was only slow
+            if (chosen.condition == Condition.IF_CURRENT_IS_SILENT && !old.isSilent()) { // one side was only slow
                 view.answered(old.endpoint);
+                dismiss(now);
+                goToBest();
+                return false;
+            }
+            if (chosen.condition == Condition.IF_IT_HAS_A_LEADER
+                    && itsLeader.getEndpoint().isEmpty()) {
+                shunOwnInstance(DETOUR_MILLIS);
                 dismiss(now);
                 goToBest();
                 return false;
@@ -268,9 +292,7 @@ final class Connections {
         view.membersAre(leader.getMembersList());
         view.earlyMembersAre(leader.getEarlyMembersList());
         if (view.isOwnInstance(from.endpoint) && !endpoint.isEmpty()) {
-            boolean stays = view.earlyInstance() != null;
-            lostLeader = stays && !leader.getHere() ? endpoint : null;
-            shunOwnInstance(stays ? 0 : OWN_AGAIN_MILLIS);
+            shunOwnInstance(view.earlyInstance() != null ? 0 : OWN_AGAIN_MILLIS);
         }
         if (view.hasOwnInstance()) {
             nextStandby.start(FIRST_STANDBY_MILLIS);
@@ -280,7 +302,7 @@ final class Connections {
             leaderlessSinceNanos = OptionalLong.empty();
         }
         if (candidate != null && candidate.connection.endpoint.equals(bestFor(from))) {
-            candidate = new Candidate(candidate.connection, candidate.reason, false);
+            candidate = new Candidate(candidate.connection, candidate.reason, Condition.ALWAYS);
         } else if (candidate != null) {
             dismiss(candidate.connection);
             candidate = null;
@@ -317,9 +339,10 @@ final class Connections {
             }
         } else if (avoidedMillis > 0) {
             nextMove.start(Math.max(avoidedMillis, TRIES_OF_LEADER.millis(leaderFailures, context.random())));
+        } else if (best.equals(from.leader)) {
+            candidate = new Candidate(connect(best), "it is the leader", Condition.ALWAYS);
         } else {
-            candidate = new Candidate(
-                    connect(best), best.equals(from.leader) ? "it is the leader" : "it is this process", false);
+            candidate = new Candidate(connect(best), "it is this process", Condition.IF_IT_HAS_A_LEADER);
         }
     }
 
@@ -341,11 +364,18 @@ final class Connections {
             if (current == null || !view.isBestToWaitAt(current.endpoint)) {
                 leaderlessSinceNanos = OptionalLong.empty();
                 leave(refused.message());
-            } else if (lostLeader != null && candidate == null) { // perhaps only the own node is cut off from it
-                candidate = new Candidate(connect(lostLeader), refused.message(), false);
-                lostLeader = null;
-                shunOwnInstance(TRIES_OF_LEADER.millis(0, context.random()));
+            } else if (candidate == null && context.nanoTime() - nextDetourNanos >= 0) {
+                tryDetour(refused.message());
             }
+        }
+    }
+
+    private void tryDetour(String reason) {
+        String member = view.nextDetour();
+        if (member != null) {
+            nextDetourNanos = context.nanoTime() + DETOUR_PAUSE_NANOS;
+            candidate = new Candidate(connect(member), reason, Condition.IF_IT_HAS_A_LEADER);
+            shunOwnInstance(DETOUR_MILLIS);
         }
     }
 

@@ -21,6 +21,8 @@ public abstract class PendingCall {
         GATE,
         /** Sent before normal calls, however many calls are in flight. */
         URGENT,
+        /** Releases, cancels and renewals. They overtake normal calls, and have capacity of their own. */
+        UPKEEP,
         NORMAL
     }
 
@@ -29,7 +31,7 @@ public abstract class PendingCall {
         READY,
         /** Not yet; newer calls may pass it. */
         NOT_YET,
-        /** Neither this call nor any newer one. */
+        /** Neither this call nor any newer one of its priority. */
         HOLDS_UP_THE_QUEUE
     }
 
@@ -45,6 +47,8 @@ public abstract class PendingCall {
     enum State {
         /** Queued until there is a connection with room, and the call is ready. */
         WAITING,
+        /** Not {@linkplain #admit admitted}; queued again by {@link RequestSender#resume}. */
+        HELD_BACK,
         UNDER_WAY,
         /** Refused for now; queued again after a pause. */
         PAUSED,
@@ -56,8 +60,8 @@ public abstract class PendingCall {
     final Priority priority;
 
     State state = State.WAITING;
-    /** How many calls of this client were submitted before it. */
-    long order;
+    /** Its place in the {@link SendQueue}. */
+    long position;
 
     Tracing.Span span = Tracing.Span.NONE;
 
@@ -130,6 +134,11 @@ public abstract class PendingCall {
 
     protected Readiness readiness() {
         return Readiness.READY;
+    }
+
+    /** Asked when the first attempt could be sent. After false, the call waits for {@link RequestSender#resume}. */
+    protected boolean admit() {
+        return true;
     }
 
     protected Result decode(V1.Result result) {

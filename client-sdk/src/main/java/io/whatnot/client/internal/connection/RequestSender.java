@@ -7,6 +7,7 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Backoff;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Errors;
+import io.whatnot.client.internal.base.IdleLimits;
 import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.connection.CallHandler.Answered;
 import io.whatnot.client.internal.connection.PendingCall.Priority;
@@ -21,13 +22,10 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.Wire;
-import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
@@ -78,12 +76,12 @@ public final class RequestSender {
     private final RestartableTimer nextCheckOfLag;
 
     private final Set<PendingCall> calls = new LinkedHashSet<>();
-    /** A resent call must go before newer calls, or the cluster would have to keep the newer calls' answers. */
-    private final Set<PendingCall> waiting = new TreeSet<>(
-            Comparator.comparing((PendingCall call) -> call.priority).thenComparingLong(call -> call.order));
+    private final SendQueue waiting = new SendQueue();
 
     private long lastCallId;
-    private long lastOrder;
+
+    /** The most targets that the cluster allows a session. */
+    private int ownedMax = IdleLimits.SESSION_TARGETS_MAX;
 
     /** As the last frame has reported it, and when that came. */
     private long recoveryLeftMillis;
@@ -115,7 +113,7 @@ public final class RequestSender {
             fail(call, Errors.closed());
             return;
         }
-        call.order = ++lastOrder;
+        waiting.submitted(call);
         Tracing tracing = context.options().tracing();
         String kind = tracing == Tracing.NONE ? null : call.kind();
         if (kind != null) {
@@ -131,7 +129,7 @@ public final class RequestSender {
     private void sendOrQueue(PendingCall call) {
         ControlConnection to = connections.open();
         if (to != null && hasRoom(to, call) && call.readiness() == Readiness.READY) {
-            send(call, to);
+            sendIfAdmitted(call, to);
         } else {
             queue(call);
         }
@@ -143,30 +141,59 @@ public final class RequestSender {
         waiting.add(call);
     }
 
+    /** Queues a call again that was not {@linkplain PendingCall#admit admitted}. */
+    public void resume(PendingCall call) {
+        if (call.state == State.HELD_BACK) {
+            queue(call);
+            sendWaiting();
+        }
+    }
+
     private static boolean hasRoom(ControlConnection to, PendingCall call) {
-        return to.promptCalls() < UNDER_WAY_MAX || call.priority != Priority.NORMAL;
+        return switch (call.priority) {
+            case GATE, URGENT -> true;
+            case UPKEEP -> to.promptCalls() < 2 * UNDER_WAY_MAX;
+            case NORMAL -> to.promptCalls() < UNDER_WAY_MAX;
+        };
     }
 
     private void sendWaiting() {
         ControlConnection to = connections.open();
-        if (to == null || waiting.isEmpty()) {
+        if (to == null || waiting.size() == 0) {
             return;
         }
-        for (Iterator<PendingCall> each = waiting.iterator(); each.hasNext(); ) {
-            PendingCall call = each.next();
-            Readiness readiness = hasRoom(to, call) ? call.readiness() : Readiness.HOLDS_UP_THE_QUEUE;
-            if (readiness == Readiness.HOLDS_UP_THE_QUEUE) {
-                break;
-            }
-            if (readiness == Readiness.READY) {
-                each.remove();
-                send(call, to);
-            }
+        for (Priority priority : Priority.values()) {
+            sendWaiting(priority, to);
         }
         connections.need();
     }
 
-    private void send(PendingCall call, ControlConnection to) {
+    private void sendWaiting(Priority priority, ControlConnection to) {
+        PendingCall call = waiting.from(priority, Long.MIN_VALUE);
+        while (call != null && hasRoom(to, call)) {
+            long position = call.position;
+            switch (call.readiness()) {
+                case READY -> {
+                    waiting.remove(call);
+                    sendIfAdmitted(call, to);
+                }
+                case NOT_YET -> {}
+                case HOLDS_UP_THE_QUEUE -> {
+                    return;
+                }
+            }
+            call = waiting.from(priority, position + 1);
+        }
+    }
+
+    private void sendIfAdmitted(PendingCall call, ControlConnection to) {
+        if (call.attempts == 0) {
+            if (!call.admit()) {
+                call.state = State.HELD_BACK;
+                return;
+            }
+            waiting.firstSent(call);
+        }
         call.state = State.UNDER_WAY;
         call.callId = ++lastCallId;
         call.attempts++;
@@ -174,7 +201,7 @@ public final class RequestSender {
         call.sentLeaseNanos = listener.leaseNanos();
         to.add(call);
         V1.Call.Builder message = V1.Call.newBuilder().setId(call.callId).setTrace(call.span.context());
-        call.writeTo(message.setFirstAttempt(call.isCommand() && call.attempts == 1));
+        call.writeTo(message);
         to.send(message.build());
     }
 
@@ -191,6 +218,7 @@ public final class RequestSender {
     private void remove(PendingCall call, String failure, boolean isAnswered) {
         switch (call.state) {
             case WAITING -> waiting.remove(call);
+            case HELD_BACK -> {}
             case UNDER_WAY -> Objects.requireNonNull(connections.open()).remove(call.callId);
             case PAUSED -> {
                 if (call.pause != null) {
@@ -238,6 +266,7 @@ public final class RequestSender {
             if (context.start().isAwaited() && recoveryLeftMillis > 0) {
                 context.start().recovers(recoveryLeftMillis);
             }
+            ownedMax = frame.getOwnedMax() == 0 ? IdleLimits.SESSION_TARGETS_MAX : frame.getOwnedMax();
             listener.epochSeen(epoch);
             for (V1.Answer answer : frame.getAnswersList()) {
                 PendingCall call = from.remove(answer.getId());
@@ -365,14 +394,25 @@ public final class RequestSender {
             String why = "could not " + call + " in " + call.attempts + " attempts: " + last.message();
             return new WhatnotException(last.code(), outcome, why, last.detail());
         }
-        // The connection forgets a refusal when it serves another call.
-        String heard = last != null && connections.isServed() ? last.message() : connections.lastHeard();
         ErrorCode code =
                 outcome == Outcome.UNKNOWN && connections.isReached() ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE;
         return new WhatnotException(
                 call.wasRefusedWith(ErrorCode.RECOVERING) ? ErrorCode.RECOVERING : code,
                 outcome,
-                "could not " + call + " in time: " + heard);
+                "could not " + call + " in time: " + whyUnanswered(call));
+    }
+
+    private String whyUnanswered(PendingCall call) {
+        if (connections.isServed()
+                && call.lastRefusal != null) { // the connection forgets it when it serves another call
+            return call.lastRefusal.message();
+        }
+        ControlConnection to = connections.open();
+        if (connections.isServed() && to != null && call.attempts == 0 && !hasRoom(to, call)) {
+            return "it is one of " + waiting.size() + " requests that wait in this client, because " + to.endpoint
+                    + " can't answer them as fast. Make fewer requests at a time, or raise requestTimeout";
+        }
+        return connections.lastHeard();
     }
 
     private void giveUp(PendingCall call, WhatnotException why) {
@@ -442,6 +482,11 @@ public final class RequestSender {
                 : Math.max(
                         0,
                         recoveryLeftMillis - TimeUnit.NANOSECONDS.toMillis(context.nanoTime() - recoveryReportedNanos));
+    }
+
+    /** The cluster's setting {@code ownedMax}, as the connected node has last reported it. */
+    public int ownedMax() {
+        return ownedMax;
     }
 
     boolean isClosed() {

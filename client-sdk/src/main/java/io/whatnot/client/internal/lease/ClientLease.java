@@ -201,16 +201,20 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     /** Gives up a lease that the cluster may still have. Requires the client lock. */
     private void lose(LossReason why) {
         if (state == State.HELD) {
-            ended(why);
+            becomeLost(why);
             sendRelease(() -> {});
         }
     }
 
-    /** Marks the lease as lost, and notifies its users once. Requires the client lock. */
+    /** The cluster no longer has the lease. Requires the client lock. */
     void ended(LossReason why) {
-        if (state != State.HELD) {
-            return;
+        if (state == State.HELD) {
+            keeper.capacity().free(targets().size());
+            becomeLost(why);
         }
+    }
+
+    private void becomeLost(LossReason why) {
         reason = why;
         become(State.LOST);
         context.bodies().lost(this, why);
@@ -319,15 +323,12 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
         return released;
     }
 
-    /** Has no deadline, because an unused lease must not keep blocking others. It fails only with its session. */
     private void sendRelease(Runnable done) {
-        keeper.sessions()
-                .sendIn(
-                        session,
-                        owner,
-                        new LeaseCommand.Release(sequence()),
-                        Deadlines.NONE,
-                        CallHandler.whenDone(done));
+        keeper.sessions().sendRelease(session, owner, sequence(), CallHandler.whenDone(() -> {
+            session.buried(sequence());
+            keeper.capacity().free(targets().size());
+            done.run();
+        }));
     }
 
     @Override

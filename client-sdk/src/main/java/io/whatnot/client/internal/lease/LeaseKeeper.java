@@ -32,12 +32,12 @@ public final class LeaseKeeper {
     private final SessionKeeper sessions;
     private final CachedLeases cached;
     private final Uses uses;
+    private final SessionCapacity capacity;
+    private final PendingCancels cancels = new PendingCancels();
 
     // Both by their sequence number.
     private final Map<Long, LeaseTicket> tickets = new HashMap<>();
     private final Map<Long, ClientLease> leases = new HashMap<>();
-    /** The requests whose cancel is pending. */
-    private final List<LeaseTicket> withdrawals = new ArrayList<>();
     /** The leases that a loss of the cluster's memory has cost, until the application is told. */
     private final List<LeaseContext> forgotten = new ArrayList<>();
 
@@ -47,6 +47,7 @@ public final class LeaseKeeper {
         this.sessions = new SessionKeeper(context, wire, view, wallClock, new SessionEvents());
         this.cached = new CachedLeases(context);
         this.uses = new CachedLeaseGuard(cached);
+        this.capacity = new SessionCapacity(sessions, cached);
     }
 
     public ClientContext context() {
@@ -95,8 +96,12 @@ public final class LeaseKeeper {
         leases.remove(lease.sequence(), lease);
     }
 
-    List<LeaseTicket> withdrawals() {
-        return withdrawals;
+    SessionCapacity capacity() {
+        return capacity;
+    }
+
+    PendingCancels cancels() {
+        return cancels;
     }
 
     private final class SessionEvents implements SessionListener {

@@ -56,6 +56,14 @@ final class LeaseTicket implements CommandCall.Tracker {
         DONE
     }
 
+    /** The request's share of the {@link SessionCapacity}. */
+    private enum Share {
+        NONE,
+        /** The timer ends this wait. */
+        AWAITED,
+        RESERVED
+    }
+
     private final ClientContext context;
     private final LeaseKeeper keeper;
     private final LeaseCommand.Acquire acquire;
@@ -69,6 +77,7 @@ final class LeaseTicket implements CommandCall.Tracker {
     private final RestartableTimer timer;
 
     private State state = State.ASKING;
+    private Share share = Share.NONE;
     /** The latest call with the request, answered or not. */
     private @Nullable CommandCall call;
 
@@ -85,6 +94,15 @@ final class LeaseTicket implements CommandCall.Tracker {
 
     LeaseCommand.Acquire request() {
         return acquire;
+    }
+
+    String owner() {
+        return owner;
+    }
+
+    /** How much of the session's capacity it takes. */
+    int size() {
+        return acquire.targets().size();
     }
 
     /** Whether its receiver has yet to hear the result. */
@@ -127,23 +145,58 @@ final class LeaseTicket implements CommandCall.Tracker {
         return waitNanos + TimeUnit.MILLISECONDS.toNanos(WAIT_MARGIN_MILLIS);
     }
 
-    /** Registers the request under its sequence number, so that pushes for that number reach it. */
     @Override
     public void sending(CommandCall next) {
-        unregister();
+        if (next.sequence() == 0) { // it starts again, perhaps in another session
+            leaveSession();
+        }
         call = next;
-        keeper.add(next.sequence(), this);
     }
 
-    /** A request that overtook the cancel of its owner's earlier one would be refused, because the owner still waits. */
     @Override
-    public boolean isReady() {
-        for (LeaseTicket earlier : keeper.withdrawals()) {
-            if (earlier.owner.equals(owner) && earlier.call().sequence() < call().sequence()) {
-                return false;
-            }
+    public boolean admit() {
+        if (!keeper.cancels().admit(this)) {
+            return false;
         }
-        return true;
+        if (share == Share.NONE) {
+            share = keeper.capacity().reserve(this) ? Share.RESERVED : Share.AWAITED;
+        }
+        if (share == Share.AWAITED) {
+            long endNanos = acquire.waitMillis() == 0 ? lastNanos() : waitNanos;
+            timer.start(TimeUnit.NANOSECONDS.toMillis(endNanos - context.nanoTime()));
+        }
+        return share == Share.RESERVED;
+    }
+
+    /** Its wait for capacity is over. */
+    void capacityReserved() {
+        share = Share.RESERVED;
+        timer.stop();
+        resume();
+    }
+
+    /** Sends a request that was not admitted before. */
+    void resume() {
+        keeper.sessions().sender().resume(call());
+    }
+
+    /** Ends its wait for capacity with an error. */
+    void lacksCapacity(String why) {
+        if (share == Share.AWAITED) {
+            giveUp(false);
+            receiver.failed(new WhatnotException(
+                    ErrorCode.RESOURCE_EXHAUSTED,
+                    Outcome.NOT_APPLIED,
+                    "could not " + RequestText.of(acquire) + ": "
+                            + keeper.capacity().describe() + ". " + why
+                            + ". Release leases sooner, lock a prefix instead of many paths, or use several clients"));
+        }
+    }
+
+    /** Registers the request under its sequence number, so that pushes for that number reach it. */
+    @Override
+    public void numbered(long sequence) {
+        keeper.add(sequence, this);
     }
 
     /** Asks what has become of a queued request, because a push may have been lost. */
@@ -205,6 +258,7 @@ final class LeaseTicket implements CommandCall.Tracker {
                 queued();
             case Result.Granted grant
             when grant.id().equals(new LeaseId(session.id(), call().sequence())) -> {
+                share = Share.NONE; // the lease has it now
                 done();
                 ClientLease lease = acquire.isClaim()
                         ? new ClientClaim(keeper, session, acquire, owner, grant)
@@ -241,7 +295,9 @@ final class LeaseTicket implements CommandCall.Tracker {
     private void timeIsUp() {
         long endNanos = keeper.sessions().sender().isServed() ? lastNanos() : unservedNanos();
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - context.nanoTime());
-        if (state == State.CANCELLING) {
+        if (share == Share.AWAITED) {
+            lacksCapacity("The request's wait time is over");
+        } else if (state == State.CANCELLING) {
             sendCancel();
         } else if (leftMillis > 0) {
             askAgain(); // shows whether the cluster is only slow or is unreachable
@@ -286,7 +342,7 @@ final class LeaseTicket implements CommandCall.Tracker {
         if ((mayHaveArrived || state == State.QUEUED) && call().session().isLive()) {
             state = State.CANCELLING;
             timer.stop();
-            keeper.withdrawals().add(this);
+            keeper.cancels().add(this);
             sendCancel();
         } else {
             done();
@@ -307,9 +363,10 @@ final class LeaseTicket implements CommandCall.Tracker {
     private void cancelAnswered(Answered answer) {
         // A full session refuses to cancel a request that has not arrived, but the request may still arrive.
         if (answer.result() instanceof Refused refused && refused.code() == ErrorCode.RESOURCE_EXHAUSTED) {
-            keeper.withdrawals().remove(this);
+            keeper.cancels().remove(this);
             timer.start(CHECK_MILLIS);
         } else {
+            call().session().buried(call().sequence());
             done();
         }
     }
@@ -326,18 +383,26 @@ final class LeaseTicket implements CommandCall.Tracker {
     }
 
     private void done() {
-        if (state == State.CANCELLING) {
-            keeper.withdrawals().remove(this);
-        }
         state = State.DONE;
         timer.stop();
-        unregister();
+        leaveSession();
     }
 
-    private void unregister() {
-        if (call != null) {
-            keeper.remove(call.sequence(), this);
+    /** Gives back all that the request has in the session of its latest call. */
+    private void leaveSession() {
+        if (call == null) {
+            return;
         }
+        keeper.remove(call.sequence(), this);
+        Share before = share;
+        share = Share.NONE;
+        if (before == Share.RESERVED) {
+            keeper.capacity().free(size());
+        } else if (before == Share.AWAITED) {
+            timer.stop();
+            keeper.capacity().remove(this);
+        }
+        keeper.cancels().remove(this);
     }
 
     private CommandCall call() {

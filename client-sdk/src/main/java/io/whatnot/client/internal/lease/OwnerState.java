@@ -50,7 +50,11 @@ final class OwnerState {
 
     /** Whether it holds nothing and asks for nothing, so that nobody can be waiting for it. */
     boolean isEmpty() {
-        return asks.isEmpty() && ordinaryLeases.isEmpty() && uses.isEmpty();
+        return !isAsking() && !isHolding();
+    }
+
+    boolean isHolding() {
+        return !ordinaryLeases.isEmpty() || !uses.isEmpty();
     }
 
     boolean isAsking() {

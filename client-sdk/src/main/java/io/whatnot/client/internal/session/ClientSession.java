@@ -7,6 +7,8 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Secret;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
@@ -53,6 +55,9 @@ public final class ClientSession {
     private final Set<Long> unanswered = new LinkedHashSet<>();
     /** Endings of waits and leases, which the cluster keeps until this client acknowledges them. */
     private final Set<Long> ends = new LinkedHashSet<>();
+
+    /** The lease requests that have ended, and of which the cluster keeps a tombstone until the mark passes them. */
+    private final Queue<Long> tombstones = new PriorityQueue<>();
 
     /**
      * Creates a session that is not open yet.
@@ -154,6 +159,27 @@ public final class ClientSession {
     /** Records that a wait or a lease has ended; a later command tells the cluster that the client knows. */
     public void acknowledge(long sequence) {
         ends.add(sequence);
+        buried(sequence);
+    }
+
+    /** Records that the cluster has ended a lease or a wait at the client's request. */
+    public void buried(long sequence) {
+        dropPassedTombstones();
+        if (sequence >= mark()) {
+            tombstones.add(sequence);
+        }
+    }
+
+    /** An upper bound for the endings that count against the session's capacity when the next command is applied. */
+    public int endingsKept() {
+        dropPassedTombstones();
+        return Math.max(0, ends.size() - ENDS_TOLD_MAX) + tombstones.size();
+    }
+
+    private void dropPassedTombstones() {
+        while (!tombstones.isEmpty() && tombstones.element() < mark()) {
+            tombstones.remove();
+        }
     }
 
     List<Long> endsToTell() {

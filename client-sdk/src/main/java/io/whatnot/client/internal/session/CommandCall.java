@@ -5,6 +5,7 @@ import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.connection.PendingCall;
 import io.whatnot.client.internal.connection.RequestText;
 import io.whatnot.core.model.Command;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
@@ -12,7 +13,13 @@ import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.List;
 
-/** A command of a session. Every attempt has the same sequence number, so the command takes effect once. */
+/**
+ * A command of a session. Every attempt has the same sequence number, so the command takes effect once.
+ *
+ * <p>A command draws its number when it is first sent. Until then the cluster can't know it, so it can be overtaken or
+ * dropped without a trace. And the attempt that draws the number is the only one that is flagged as the first: a follower
+ * answers such an attempt with the time of whichever entry has that number, which is safe only if the number is new.
+ */
 public final class CommandCall extends PendingCall {
     /**
      * The limit on answers that the cluster must keep for a session while an earlier request is unanswered. By default
@@ -25,8 +32,11 @@ public final class CommandCall extends PendingCall {
         /** Called before the command is sent, and again if it moves to the next session. */
         void sending(CommandCall call);
 
-        /** Whether the command may be sent now. Asked again after each frame. */
-        boolean isReady();
+        /** See {@link PendingCall#admit}. */
+        boolean admit();
+
+        /** The command is sent for the first time, with this number. */
+        void numbered(long sequence);
     }
 
     /** What happens to a command that was certainly not applied when its session ends. */
@@ -37,36 +47,53 @@ public final class CommandCall extends PendingCall {
 
     private final SessionKeeper keeper;
     private final ClientSession session;
-    private final long sequence;
     final String owner;
     final Command command;
     final Binding binding;
+    /** 0 until it is first sent, and for ever if the command may take effect twice. */
+    private long sequence;
+
     /** The endings of waits and leases that the last attempt acknowledged. */
     private List<Long> endsTold = List.of();
 
-    /** @param sequence 0 for a command that may take effect twice */
     CommandCall(
             SessionKeeper keeper,
             ClientSession session,
-            long sequence,
+            Priority priority,
             String owner,
             Command command,
             Binding binding,
             Deadlines deadlines,
             CallHandler handler) {
-        super(command instanceof SessionCommand ? Priority.URGENT : Priority.NORMAL, deadlines, handler);
+        super(priority, deadlines, handler);
         this.keeper = keeper;
         this.session = session;
-        this.sequence = sequence;
         this.owner = owner;
         this.command = command;
         this.binding = binding;
+    }
+
+    static Priority priorityOf(Command command) {
+        return switch (command) {
+            case SessionCommand _ -> Priority.URGENT;
+            case LeaseCommand.Release _, LeaseCommand.Cancel _, LeaseCommand.Renew _ -> Priority.UPKEEP;
+            default -> Priority.NORMAL;
+        };
+    }
+
+    /** Returns a call that sends this command again, with the same number. */
+    CommandCall again(Deadlines next) {
+        CommandCall again =
+                new CommandCall(keeper, session, priorityOf(command), owner, command, Binding.FAILS, next, handler);
+        again.sequence = sequence;
+        return again;
     }
 
     public ClientSession session() {
         return session;
     }
 
+    /** Returns the number; 0 until the command is first sent. */
     public long sequence() {
         return sequence;
     }
@@ -91,19 +118,33 @@ public final class CommandCall extends PendingCall {
                 && sequence != session.mark()) {
             return Readiness.HOLDS_UP_THE_QUEUE;
         }
-        boolean isReady = session.attachment.isDone() && (!(handler instanceof Tracker tracker) || tracker.isReady());
-        return isReady ? Readiness.READY : Readiness.NOT_YET;
+        // A session that is closing is still attached, and sends only its close.
+        return session.attachment.isDone() && (session.isLive() || command instanceof SessionCommand)
+                ? Readiness.READY
+                : Readiness.NOT_YET;
+    }
+
+    @Override
+    protected boolean admit() {
+        return sequence != 0 || !(handler instanceof Tracker tracker) || tracker.admit();
     }
 
     @Override
     protected void writeTo(V1.Call.Builder message) {
         if (establishes()) {
             message.setRequest(RequestCodec.encode(new Request(0, 0, 0, List.of(), "", command)));
-        } else {
-            endsTold = session.endsToTell();
-            message.setRequest(
-                    RequestCodec.encode(new Request(session.id(), sequence, session.mark(), endsTold, owner, command)));
+            return;
         }
+        if (sequence == 0 && !(command instanceof SessionCommand.Heartbeat)) {
+            sequence = session.nextSequence();
+            message.setFirstAttempt(true);
+            if (handler instanceof Tracker tracker) {
+                tracker.numbered(sequence);
+            }
+        }
+        endsTold = session.endsToTell();
+        message.setRequest(
+                RequestCodec.encode(new Request(session.id(), sequence, session.mark(), endsTold, owner, command)));
     }
 
     @Override

@@ -53,7 +53,11 @@ final class Reclaiming implements CallHandler {
         this.epoch = epoch;
         this.leases = leases;
         this.onEnd = onEnd;
-        this.outstanding = leases.outstanding();
+        // A session has no capacity for more. The cluster withdraws a request that is left out, and the client asks
+        // again.
+        this.outstanding = leases.outstanding().stream()
+                .limit(SessionCommand.Reclaim.HELD_MAX)
+                .toList();
         this.mark = session.mark();
         List<Held> part = new ArrayList<>();
         int bytes = 0;

@@ -55,6 +55,7 @@ final class RepeatedCommand implements CallHandler {
             return;
         }
         attempt = next;
+        keeper.writes.add(next.owner(), leases.ids());
         if (leases.ids().isEmpty()) {
             keeper.send(next.owner(), next.command(), deadlines, this);
         } else {
@@ -76,8 +77,7 @@ final class RepeatedCommand implements CallHandler {
 
     @Override
     public void answered(Answered answer) {
-        Uses.Attempt answered = attempt;
-        attempt = null;
+        Uses.Attempt answered = takeAttempt();
         boolean isRepeated = answered != null
                 && answer.result() instanceof Refused refused
                 && (answered.revealIfOwn(refused)
@@ -93,11 +93,20 @@ final class RepeatedCommand implements CallHandler {
 
     @Override
     public void failed(WhatnotException why) {
-        if (attempt != null) {
-            attempt.end(why.outcome() == Outcome.UNKNOWN);
-            attempt = null;
+        Uses.Attempt failed = takeAttempt();
+        if (failed != null) {
+            failed.end(why.outcome() == Outcome.UNKNOWN);
         }
         handler.failed(why);
+    }
+
+    private Uses.@Nullable Attempt takeAttempt() {
+        Uses.Attempt ended = attempt;
+        attempt = null;
+        if (ended != null) {
+            keeper.writes.remove(ended.owner(), leases.ids());
+        }
+        return ended;
     }
 
     private Repeats repeats() {

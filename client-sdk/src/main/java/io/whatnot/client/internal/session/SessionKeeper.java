@@ -13,12 +13,15 @@ import io.whatnot.client.internal.connection.CallHandler.Answered;
 import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.connection.PendingCall;
+import io.whatnot.client.internal.connection.PendingCall.Priority;
 import io.whatnot.client.internal.connection.PendingCall.Reaction;
 import io.whatnot.client.internal.connection.RequestSender;
 import io.whatnot.client.internal.session.ClientSession.State;
 import io.whatnot.client.internal.session.CommandCall.Binding;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
@@ -63,6 +66,8 @@ public final class SessionKeeper {
 
     /** The requests that wait to be repeated. They must fail when the client closes, because its timers stop. */
     final Set<Repeats> paused = new LinkedHashSet<>();
+
+    final PendingWrites writes = new PendingWrites();
 
     /** The session that is opening, open or reclaiming. */
     private @Nullable ClientSession current;
@@ -223,18 +228,29 @@ public final class SessionKeeper {
             handler.failed(Errors.closed());
             return;
         }
-        ClientSession session = session();
-        submit(session, session.nextSequence(), owner, command, Binding.MOVES_TO_THE_NEXT_SESSION, deadlines, handler);
+        submit(session(), owner, command, Binding.MOVES_TO_THE_NEXT_SESSION, deadlines, handler);
     }
 
     /** Sends a command that is valid only in this session, which must not have ended. */
-    public void sendIn(ClientSession session, String owner, Command command, Deadlines deadlines, CallHandler handler) {
-        submit(session, session.nextSequence(), owner, command, Binding.FAILS, deadlines, handler);
+    public CommandCall sendIn(
+            ClientSession session, String owner, Command command, Deadlines deadlines, CallHandler handler) {
+        return submit(session, owner, command, Binding.FAILS, deadlines, handler);
+    }
+
+    /**
+     * Releases a lease of this session. The release overtakes other commands, unless some may rely on the lease. It has no
+     * deadline, because an unused lease must not keep blocking others, and fails only with its session.
+     */
+    public void sendRelease(ClientSession session, String owner, long sequence, CallHandler handler) {
+        Command release = new LeaseCommand.Release(sequence);
+        LeaseId lease = new LeaseId(session.id(), sequence);
+        Priority priority = writes.mayRelyOn(lease, owner) ? Priority.NORMAL : CommandCall.priorityOf(release);
+        submit(new CommandCall(this, session, priority, owner, release, Binding.FAILS, Deadlines.NONE, handler));
     }
 
     /** Sends an answered command again under its number, to learn what has become of it. */
     public void repeat(CommandCall call, Deadlines deadlines) {
-        submit(call.session(), call.sequence(), call.owner, call.command, Binding.FAILS, deadlines, call.handler);
+        submit(call.again(deadlines));
     }
 
     CommandCall sendUnnumbered(ClientSession session, SessionCommand command, CallHandler handler) {
@@ -243,19 +259,22 @@ public final class SessionKeeper {
 
     CommandCall sendUnnumbered(
             ClientSession session, SessionCommand command, Deadlines deadlines, CallHandler handler) {
-        return submit(session, 0, "", command, Binding.FAILS, deadlines, handler);
+        return sendIn(session, "", command, deadlines, handler);
     }
 
     private CommandCall submit(
             ClientSession session,
-            long sequence,
             String owner,
             Command command,
             Binding binding,
             Deadlines deadlines,
             CallHandler handler) {
-        CommandCall call = new CommandCall(this, session, sequence, owner, command, binding, deadlines, handler);
-        if (handler instanceof CommandCall.Tracker tracker) {
+        Priority priority = CommandCall.priorityOf(command);
+        return submit(new CommandCall(this, session, priority, owner, command, binding, deadlines, handler));
+    }
+
+    private CommandCall submit(CommandCall call) {
+        if (call.handler instanceof CommandCall.Tracker tracker) {
             tracker.sending(call);
         }
         sender.submit(call);

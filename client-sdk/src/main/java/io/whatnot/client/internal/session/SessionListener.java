@@ -23,7 +23,7 @@ public interface SessionListener {
     /** Returns the leases to reclaim. */
     List<SessionCommand.Held> held();
 
-    /** Returns the numbers of the requests for leases that the cluster may have, and that have no final answer. */
+    /** Returns the numbers of the requests for leases that were sent, and have no final answer. */
     List<Long> outstanding();
 
     /** The cluster says whether the session still holds a lease in the new epoch. */

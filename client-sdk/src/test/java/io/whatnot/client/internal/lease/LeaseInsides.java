@@ -16,7 +16,11 @@ public final class LeaseInsides {
     private static final List<String> COLLECTIONS = List.of(
             "tickets",
             "leases",
-            "withdrawals",
+            "cancels.byOwner",
+            "capacity.ofHolders",
+            "capacity.ofOthers",
+            "sessions.writes.byOwner",
+            "sessions.writes.byLease",
             "sessions.paused",
             "cached.lines",
             "cached.leases",
@@ -54,6 +58,10 @@ public final class LeaseInsides {
         }
         if (keeper.cached().running != 0) {
             left.add("running uses=" + keeper.cached().running);
+        }
+        int reserved = FieldSupport.extraction().fieldValue("capacity.reserved", Integer.class, keeper);
+        if (reserved != 0) {
+            left.add("reserved targets=" + reserved);
         }
         return left;
     }

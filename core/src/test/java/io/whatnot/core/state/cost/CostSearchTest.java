@@ -26,10 +26,11 @@ class CostSearchTest {
     @SuppressWarnings("unchecked")
     private static Function<Object, String> counting() {
         try {
-            return (Function<Object, String>) new CountingLoader()
-                    .loadClass(CostSearch.class.getName())
-                    .getConstructor()
-                    .newInstance();
+            return (Function<Object, String>)
+                    new CountingLoader("io.whatnot.core.state.", name -> !name.contains(".cost."))
+                            .loadClass(CostSearch.class.getName())
+                            .getConstructor()
+                            .newInstance();
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("the counting copy can't be loaded", e);
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
@@ -13,19 +14,26 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Loads a copy of the state machine that counts its steps in {@link StepCount}. A step is a call of a method or a turn of a
+ * Loads a copy of some code that counts its steps in {@link StepCount}. A step is a call of a method or a turn of a
  * loop. So the count depends neither on the machine's load, nor on what the code believes to be its work.
  */
-final class CountingLoader extends ClassLoader {
-    private static final String COUNTED = "io.whatnot.core.state.";
+public final class CountingLoader extends ClassLoader {
+    private final String copied;
+    private final Predicate<String> counted;
 
-    CountingLoader() {
+    /**
+     * @param copied the beginning of the names of the classes to copy
+     * @param counted which of these count their steps
+     */
+    public CountingLoader(String copied, Predicate<String> counted) {
         super(CountingLoader.class.getClassLoader());
+        this.copied = copied;
+        this.counted = counted;
     }
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(COUNTED)) {
+        if (!name.startsWith(copied)) {
             return super.loadClass(name, resolve);
         }
         Class<?> loaded = findLoadedClass(name);
@@ -34,7 +42,7 @@ final class CountingLoader extends ClassLoader {
         }
         try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
             byte[] bytes = in.readAllBytes();
-            if (!name.startsWith(getClass().getPackageName())) {
+            if (counted.test(name)) {
                 bytes = counting(bytes);
             }
             return defineClass(name, bytes, 0, bytes.length);

@@ -1,6 +1,6 @@
 package io.whatnot.core.state.cost;
 
-/** The steps of the state machine in one {@link CountingLoader}, which one thread uses. */
+/** The steps of the code in one {@link CountingLoader}, which one thread uses. */
 public final class StepCount {
     private static long steps;
     private static long limit = Long.MAX_VALUE;
@@ -19,7 +19,7 @@ public final class StepCount {
     }
 
     /** Returns the steps of some work, which may take so many. */
-    static long of(Runnable work, long max) {
+    public static long of(Runnable work, long max) {
         long before = steps;
         limit = before + max;
         try {

@@ -62,6 +62,7 @@ public final class SimulatedCluster {
     private final SplittableRandom chance;
     private final Violations violations;
     private final Witness witness;
+    private final TimeChecker times;
     private final SimulatedNetwork network;
     private final SimulatedLog log;
     private final Settings settings;
@@ -131,6 +132,8 @@ public final class SimulatedCluster {
         this.violations = violations;
         this.settings = settings;
         this.witness = new Witness(simulation, founding, violations);
+        this.times = new TimeChecker(violations, 1 + settings.drift);
+        witness.show(times);
         this.network = network;
         this.log = new SimulatedLog(simulation, endpoints.size(), founding, witness);
         endpoints.forEach(endpoint -> addresses.put(network.newNodeName(), endpoint));
@@ -271,7 +274,7 @@ public final class SimulatedCluster {
                 network.wire(process));
         engine.plant(SimulatedCluster::failAtSomeEntries);
         nodes.put(name, new Node(process, engine));
-        network.listen(endpoint(name), process, engine);
+        network.listen(endpoint(name), process, engine, times);
         engine.start();
         reportMembers();
     }

@@ -13,10 +13,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -50,7 +52,7 @@ public final class SimulatedNetwork {
     private static final StreamFailure BROKEN = new StreamFailure(Kind.UNREACHABLE, "the line broke");
     private static final StreamFailure EXPIRED = new StreamFailure(Kind.UNAUTHENTICATED, "the token has expired");
 
-    private record Host(SimulatedProcess process, Engine engine) {}
+    private record Host(SimulatedProcess process, Engine engine, TimeChecker times) {}
 
     /** The ends of a connection that streams share. */
     private record Flow(SimulatedProcess client, String endpoint) {}
@@ -110,8 +112,8 @@ public final class SimulatedNetwork {
     }
 
     /** A node can be reached from now on. */
-    public void listen(String endpoint, SimulatedProcess process, Engine engine) {
-        hosts.put(endpoint, new Host(process, engine));
+    void listen(String endpoint, SimulatedProcess process, Engine engine, TimeChecker times) {
+        hosts.put(endpoint, new Host(process, engine, times));
     }
 
     /** A process has died: the other ends of its lines find out sooner or later. */
@@ -312,7 +314,7 @@ public final class SimulatedNetwork {
             Function<Engine, Function<FrameStream<P>, FrameListener<Q>>> serve) {
         Host host = hosts.get(endpoint);
         Flow flow = new Flow(client, endpoint);
-        Line<Q, P> line = new Line<>(flow, host == null ? client : host.process, isControl, listener);
+        Line<Q, P> line = new Line<>(flow, host, isControl, listener);
         lines.add(line);
         if (flows.get(flow) == FlowState.SWALLOWS) {
             line.swallow();
@@ -354,15 +356,21 @@ public final class SimulatedNetwork {
         final End<P> toClient;
         final long number = ++lastLine;
         final boolean isControl;
+        private final @Nullable Host host;
+
+        /** When each unanswered call was sent, by its id. */
+        private final Map<Long, Long> sentNanos = new HashMap<>();
+
         private boolean severed;
         private boolean doomed;
         private boolean isChecked;
 
-        Line(Flow flow, SimulatedProcess server, boolean isControl, FrameListener<P> listener) {
+        Line(Flow flow, @Nullable Host host, boolean isControl, FrameListener<P> listener) {
             this.flow = flow;
             this.client = flow.client;
             this.isControl = isControl;
-            this.server = server;
+            this.host = host;
+            this.server = host == null ? client : host.process;
             this.toServer = new End<>(this, client, server, client.name(), server.name());
             this.toClient = new End<>(this, server, client, server.name(), client.name());
             toServer.own = listener;
@@ -384,6 +392,23 @@ public final class SimulatedNetwork {
                 toServer.becomeReady();
             });
             toClient.becomeReady();
+        }
+
+        void sent(MessageLite frame) {
+            if (frame instanceof V1.ControlFrame calls) {
+                calls.getCallsList().forEach(call -> sentNanos.put(call.getId(), simulation.nanos()));
+            }
+        }
+
+        void arrived(MessageLite frame) {
+            if (frame instanceof V1.ControlReply reply && host != null) {
+                for (V1.Answer answer : reply.getAnswersList()) {
+                    long sent = Objects.requireNonNull(sentNanos.remove(answer.getId()));
+                    if (answer.getTime() != 0) {
+                        host.times.received(client.name(), sent, answer.getTime());
+                    }
+                }
+            }
         }
 
         boolean works() {
@@ -521,6 +546,7 @@ public final class SimulatedNetwork {
                 line.fallSilent();
                 return;
             }
+            line.sent(frame);
             flying.add(frame);
             lastArrivalNanos = Math.max(lastArrivalNanos, simulation.nanos() + delay(fromName, toName));
             to.after(lastArrivalNanos - simulation.nanos(), this::arrive);
@@ -534,6 +560,7 @@ public final class SimulatedNetwork {
             }
             frames++;
             simulation.trace(Arrays.hashCode(frame.toByteArray()));
+            line.arrived(frame);
             at.frame(frame);
             if (heldBack && flying.size() < WINDOW / 2) {
                 becomeReady();
