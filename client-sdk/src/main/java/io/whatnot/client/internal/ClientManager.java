@@ -194,10 +194,17 @@ public final class ClientManager implements NamespaceManager {
         }
         String waiting = context.start().waitsFor();
         return new Health(lock.get(() -> Optional.ofNullable(keeper.problem())
-                .map(problem ->
-                        waiting.isEmpty() || keeper.isClosed() ? problem : "this instance has no cluster: " + waiting)
+                .map(problem -> keeper.isClosed() ? problem : explained(problem, waiting))
+                .or(view::warning)
                 .or(() -> ofOwnNode(Condition::failure).map(why -> "this instance works only as a client: " + why))
                 .or(() -> Optional.ofNullable(context.problems().summary()))));
+    }
+
+    /** Says why the session has a problem, if a node knows the cause. */
+    private String explained(String problem, String waiting) {
+        return waiting.isEmpty()
+                ? view.warning().map(warning -> problem + "; " + warning).orElse(problem)
+                : "this instance has no cluster: " + waiting;
     }
 
     @Override

@@ -410,6 +410,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     }
 
     @Override
+    public void warn(String warning) {
+        controlHub.warn(warning);
+    }
+
+    @Override
     public long coveredRevision() {
         return storedTtl.coveredRevision();
     }

@@ -25,7 +25,6 @@ import io.whatnot.node.raft.log.SizedLogStorage;
 import io.whatnot.node.raft.log.SnapshotFiles;
 import io.whatnot.node.raft.transport.CommitNotices;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,8 +40,6 @@ import org.slf4j.LoggerFactory;
 /** The JRaft state machine. Passes committed entries, leadership changes and snapshots to the engine. */
 final class LogStateMachine extends StateMachineAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(LogStateMachine.class);
-
-    private static final long SNAPSHOT_AGAIN_SECONDS = 5;
 
     private final ReplicatedLog.Listener listener;
     private final ReplicaRules rules;
@@ -76,7 +73,6 @@ final class LogStateMachine extends StateMachineAdapter {
     private volatile long bytesAfterSnapshot;
     private final AtomicLong snapshotCount = new AtomicLong();
     private volatile long snapshotMillis;
-    private volatile long snapshotAgainNanos = System.nanoTime();
 
     LogStateMachine(
             ReplicatedLog.Listener listener,
@@ -167,6 +163,7 @@ final class LogStateMachine extends StateMachineAdapter {
             long term = entries.getTerm();
             beside("checking the epoch and this node's votes", () -> rules.changed(listener.image()));
             beside("comparing the digest of the state", () -> digests.applied(appliedIndex, term, listener.image()));
+            store.snapshots().applied(appliedIndex, term, listener.image());
             entries.next();
         }
         beside("notifying followers of committed entries", () -> notices.applied(appliedIndex));
@@ -313,10 +310,7 @@ final class LogStateMachine extends StateMachineAdapter {
         boolean due = appliedIndex - snapshotIndex >= entries
                 || storage.bytes() - bytesAfterSnapshot >= bytes
                 || storage.bytes() >= bytesMax;
-        if (due
-                && appliedIndex > snapshotIndex
-                && System.nanoTime() - snapshotAgainNanos >= 0
-                && snapshotUnderWay.compareAndSet(false, true)) {
+        if (due && appliedIndex > snapshotIndex && snapshotUnderWay.compareAndSet(false, true)) {
             long index = appliedIndex;
             long begun = System.nanoTime();
             Closure done = status -> {
@@ -324,7 +318,6 @@ final class LogStateMachine extends StateMachineAdapter {
                     snapshotMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
                     snapshotIndex = Math.max(snapshotIndex, index);
                     bytesAfterSnapshot = storage.bytes();
-                    store.snapshotSaved();
                     snapshotCount.incrementAndGet();
                 } else {
                     logFailedSnapshot(status);
@@ -332,14 +325,7 @@ final class LogStateMachine extends StateMachineAdapter {
                 snapshotUnderWay.set(false);
             };
             // JRaft adds a task to the queue of the apply thread. If that is full, this thread would wait for itself.
-            snapshots.execute(() -> {
-                try {
-                    store.prepareSnapshot();
-                    node.snapshot(done);
-                } catch (IOException e) {
-                    done.run(putOff(e));
-                }
-            });
+            snapshots.execute(() -> node.snapshot(done));
         }
     }
 
@@ -348,16 +334,6 @@ final class LogStateMachine extends StateMachineAdapter {
         if (!isStopping) {
             LOG.warn("the snapshot failed: {}", status.getErrorMsg());
         }
-    }
-
-    private Status putOff(IOException why) {
-        snapshotAgainNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SNAPSHOT_AGAIN_SECONDS);
-        return new Status(
-                RaftError.EAGAIN,
-                "it can't be written to %s (%s). Make that folder writable, or free disk space; when the log is full,"
-                        + " the cluster refuses changes",
-                store.snapshots(),
-                why);
     }
 
     /** The index of the last entry that was applied or restored from a snapshot. */
@@ -387,35 +363,30 @@ final class LogStateMachine extends StateMachineAdapter {
     }
 
     private Status save(State state, SnapshotWriter writer) {
-        Path of = Path.of(writer.getPath());
+        String of = writer.getPath();
         try {
-            SnapshotFiles.write(state, writer.getCurrentMeta(), of, store.isOnDisk(), snapshotsMaySleep);
+            store.snapshots().save(state, writer.getCurrentMeta(), writer, snapshotsMaySleep);
+            return Status.OK();
         } catch (IOException e) {
-            if (store.outlivesFailedSnapshot()) {
-                return putOff(e);
-            }
             LOG.error("the snapshot can't be written to {}", of, e);
             fatal.stop("a snapshot can't be written to " + of + ": " + e.getMessage()
                     + ". Without snapshots the log would grow without limit. Make the folder writable, or free"
                     + " disk space, and start the node again");
             return new Status(RaftError.EIO, "the snapshot can't be written to %s: %s", of, e.getMessage());
         }
-        return SnapshotFiles.NAMES.stream().allMatch(writer::addFile)
-                ? Status.OK()
-                : new Status(RaftError.EIO, "the snapshot has no folder for its files");
     }
 
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
-        Path of = Path.of(reader.getPath());
+        String of = reader.getPath();
         try {
             SnapshotMeta meta = reader.load();
             long index = meta.getLastIncludedIndex();
+            State state = store.snapshots().load(reader, levelMax);
             if (index <= appliedBefore) {
                 snapshotIndex = index;
                 return true;
             }
-            State state = SnapshotFiles.read(meta, of, reader.listFiles(), levelMax);
             rules.restoring(SnapshotFiles.voters(meta));
             listener.restored(index, state);
             received.loaded(reader, appliedIndex, index);

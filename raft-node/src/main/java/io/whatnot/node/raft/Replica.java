@@ -181,7 +181,13 @@ public final class Replica implements AutoCloseable {
         machine = fsm;
         RaftNodeOptions nodeOptions = port.options(rules.name(), rules, store.isOnDisk());
         JRaftOptions.configure(
-                nodeOptions, store, queues, options.electionTimeoutMillis(), options.electionDelayMillisMax());
+                nodeOptions,
+                store,
+                PeerIds.of(rules.self()).getEndpoint(),
+                options.levelMax(),
+                queues,
+                options.electionTimeoutMillis(),
+                options.electionDelayMillisMax());
         nodeOptions.setFsm(fsm);
         nodeOptions.setNotices(notices);
         nodeOptions.setOutgoingEntries(earlyCommits::sending);

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -40,6 +41,8 @@ public final class ClusterView {
 
     /** The last leader that a node has named, also if it has failed since. */
     private @Nullable String lastLeader;
+
+    private @Nullable String warning;
 
     private int turn;
     private int detours;
@@ -110,6 +113,16 @@ public final class ClusterView {
         members.forEach(member -> nodes.computeIfAbsent(member, each -> new KnownNode(each, false)));
         nodes.values().forEach(node -> node.listed(members.contains(node.endpoint)));
         nodes.values().removeIf(node -> !node.configured && !node.isMember() && !node.endpoint.equals(leader));
+    }
+
+    /** Records what the node that serves the client's commands says about itself; empty if it is not impaired. */
+    void warningIs(String endpoint, String text) {
+        warning = text.isEmpty() ? null : "the node at " + endpoint + " is impaired: " + text;
+    }
+
+    /** Why the node that the client has last used is impaired. */
+    public Optional<String> warning() {
+        return Optional.ofNullable(warning);
     }
 
     void earlyMembersAre(List<String> reported) {

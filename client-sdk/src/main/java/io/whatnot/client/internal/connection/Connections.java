@@ -230,6 +230,9 @@ final class Connections {
         if (isFirst && !opened(from, frame.getLeader())) {
             return;
         }
+        if (frame.hasLeader()) {
+            view.warningIs(from.endpoint, frame.getLeader().getWarning());
+        }
         if (frame.hasLeader() && context.options().followLeader()) {
             leaderIs(from, frame.getLeader());
         }

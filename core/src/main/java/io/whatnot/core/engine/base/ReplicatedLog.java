@@ -395,6 +395,9 @@ public interface ReplicatedLog extends AutoCloseable {
         /** The same for the members that commit entries on arrival, whose own clients need not go to the leader. */
         default void earlyMembers(List<String> endpoints) {}
 
+        /** Why the log of this node is impaired, and what an operator can do; empty when that is over. For any thread. */
+        default void warn(String warning) {}
+
         /** This node's answer to {@link #askUsers}. Called on any thread. */
         default StoredUsers storedUsers() {
             return StoredUsers.of("", ByteString.EMPTY, 0);

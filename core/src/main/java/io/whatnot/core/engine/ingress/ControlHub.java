@@ -149,6 +149,11 @@ public final class ControlHub {
                 .build());
     }
 
+    /** Tells all clients why this node is impaired, or with an empty text that it no longer is. */
+    public synchronized void warn(String warning) {
+        tell(leader.toBuilder().setWarning(warning).build());
+    }
+
     private void tell(V1.Leader now) {
         leader = now;
         connections.values().forEach(connection -> connection.send(new Reply.OfLeader(now)));

@@ -9,6 +9,7 @@ import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.node.members.fixed.folder.DataFolder;
 import io.whatnot.node.members.fixed.folder.LostState;
 import io.whatnot.node.members.fixed.folder.MetadataStorage;
+import io.whatnot.node.members.fixed.folder.MetadataWriter;
 import io.whatnot.node.members.fixed.folder.RaftLogOptions;
 import io.whatnot.node.members.fixed.folder.RaftMetadata;
 import io.whatnot.node.members.fixed.recovery.Bootstrap;
@@ -20,6 +21,7 @@ import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.Replica;
 import io.whatnot.node.raft.base.FatalError;
+import io.whatnot.node.raft.base.Threads;
 import io.whatnot.node.raft.jraft.HandOver;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftRpcClient;
@@ -102,6 +104,19 @@ public final class RaftLog implements NodeLog {
 
     @Override
     public void start(Listener listener) {
+        folder.metadataWriter().startWaiting(new MetadataWriter.Listener() {
+            @Override
+            public void warn(String warning) {
+                listener.warn(warning);
+            }
+
+            @Override
+            public void diskFails() { // the scheduler may be the one that waits
+                Threads.named("whatnot-hand-over-")
+                        .newThread(RaftLog.this::transferLeadership)
+                        .start();
+            }
+        });
         replica.attach(listener);
         parts.findCluster(this::takePart);
     }
@@ -244,7 +259,7 @@ public final class RaftLog implements NodeLog {
 
     @Override
     public String role() {
-        return status.role(replica.node());
+        return status.role(replica);
     }
 
     @Override
@@ -294,6 +309,11 @@ public final class RaftLog implements NodeLog {
 
     @Override
     public boolean handOver() {
+        folder.metadataWriter().stopWaiting(); // a write that waits may hold JRaft's lock
+        return transferLeadership();
+    }
+
+    private boolean transferLeadership() {
         Node running = replica.node();
         if (running == null || !running.isLeader()) {
             return false;
@@ -310,6 +330,7 @@ public final class RaftLog implements NodeLog {
 
     @Override
     public void close() {
+        folder.metadataWriter().stopWaiting();
         synchronized (this) {
             closed = true;
         }

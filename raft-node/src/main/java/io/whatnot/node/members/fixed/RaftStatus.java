@@ -6,12 +6,12 @@ import io.whatnot.node.members.fixed.folder.MetadataStorage;
 import io.whatnot.node.members.fixed.folder.RaftLogOptions;
 import io.whatnot.node.members.fixed.recovery.Elections;
 import io.whatnot.node.raft.NodeLog.Listed;
+import io.whatnot.node.raft.Replica;
 import io.whatnot.node.raft.base.RaftMember;
 import io.whatnot.node.raft.log.Voters;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Describes a node with a data folder, and its cluster, for operators. */
 final class RaftStatus {
@@ -35,14 +35,15 @@ final class RaftStatus {
     }
 
     /** Returns this node's role in one word, such as leader, follower, or rejoining (after losing its log). */
-    String role(@Nullable Node running) {
+    String role(Replica replica) {
+        Node running = replica.node();
         if (running == null && metadata.metadata().membership().joined() && !elections.knowsVoters()) {
             return "joining";
         }
         if (running == null) {
             return parts.isFounded() ? "stopped" : "founding";
         }
-        if (running.isLeader()) {
+        if (running.isLeader(false)) {
             return "leader";
         }
         Voters configuration = metadata.metadata().configuration();
@@ -52,7 +53,9 @@ final class RaftStatus {
         if (configuration.learners().contains(options.endpoint())) {
             return lostState.isLost() ? "rejoining" : "learner";
         }
-        return lostState.isLost() ? "rejoining" : running.getLeaderId() == null ? "electing" : "follower";
+        // A write that waits for the disk may hold JRaft's lock.
+        boolean knowsLeader = metadata.isWriting() ? replica.leader() != null : running.getLeaderId() != null;
+        return lostState.isLost() ? "rejoining" : knowsLeader ? "follower" : "electing";
     }
 
     /** Returns all known members, plus the nodes in the settings that are not members. */

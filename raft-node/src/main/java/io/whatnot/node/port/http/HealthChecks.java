@@ -48,6 +48,9 @@ final class HealthChecks {
         exchange.json(status(problem.isEmpty()), Json.object(json -> {
             json.writeBooleanProperty("ready", problem.isEmpty());
             problem.ifPresent(why -> json.writeStringProperty("problem", why));
+            if (!now.getLeader().getWarning().isEmpty()) {
+                json.writeStringProperty("warning", now.getLeader().getWarning());
+            }
             if (now.getRecoveryLeftMillis() > 0) {
                 json.writeNumberProperty("recoveryLeftMillis", now.getRecoveryLeftMillis());
             }

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.whatnot.node.raft.log.ReplicaStore;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,8 @@ public final class JRaftOptions {
     public static void configure(
             NodeOptions nodeOptions,
             ReplicaStore store,
+            Endpoint self,
+            int levelMax,
             @Nullable JRaftQueues queues,
             int electionTimeoutMillis,
             int electionDelayMillisMax) {
@@ -37,7 +40,7 @@ public final class JRaftOptions {
         nodeOptions.setRpcDefaultTimeout(2_000);
         nodeOptions.setLogUri(store.volatileFolder().toString());
         nodeOptions.setRaftMetaUri(store.volatileFolder().toString());
-        nodeOptions.setSnapshotUri(store.snapshots().toString());
+        nodeOptions.setSnapshotUri(store.volatileFolder().toString()); // JRaft wants all three, and uses none
         nodeOptions.setServiceFactory(new DefaultJRaftServiceFactory() {
             @Override
             public LogStorage createLogStorage(String uri, RaftOptions raftOptions) {
@@ -54,7 +57,7 @@ public final class JRaftOptions {
                 if (queues != null) {
                     queues.moveWrites();
                 }
-                return store.snapshotStorage(options.getRaftOptions());
+                return store.snapshots().storage(self, options.getRaftOptions(), levelMax);
             }
         });
         RaftOptions raftOptions = nodeOptions.getRaftOptions();

@@ -93,16 +93,20 @@ public record CheckedFile(Path path, String purpose, String remedy) {
      * @throws IOException if the write fails; the old content then remains
      */
     public void write(String lines) throws IOException {
-        byte[] bytes = (lines + CHECKSUM + checksum(lines) + "\n").getBytes(StandardCharsets.UTF_8);
         Path beside = path.resolveSibling(path.getFileName() + ".new");
         try (FileOutputStream out = new FileOutputStream(beside.toFile())) {
-            out.write(bytes);
+            out.write(content(lines));
             out.getFD().sync();
         } catch (SyncFailedException e) { // Java does not pass on the reason
             throw new IOException("the disk did not confirm the write (the system log may say why; see dmesg)", e);
         }
         Files.move(beside, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         syncFolder(path.toAbsolutePath().resolveSibling("."));
+    }
+
+    /** The bytes of a file with these lines. */
+    static byte[] content(String lines) {
+        return (lines + CHECKSUM + checksum(lines) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Syncs a file's content to disk. */

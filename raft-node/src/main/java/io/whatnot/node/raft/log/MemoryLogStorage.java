@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * JRaft's log in memory: a ring buffer of entries, with their total size. A configuration can be saved to disk before
  * its entry is appended.
- *
- * <p>The snapshots of this log are files, which the node deletes at its start and stop.
  */
 public class MemoryLogStorage implements SizedLogStorage {
     private final Predicate<Voters> configurations;

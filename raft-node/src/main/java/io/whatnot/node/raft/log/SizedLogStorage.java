@@ -67,7 +67,8 @@ public interface SizedLogStorage extends LogStorage {
                 names(entry.getLearners()));
     }
 
-    private static List<String> names(@Nullable Collection<PeerId> peers) {
+    /** The members of a configuration entry as text. */
+    static List<String> names(@Nullable Collection<PeerId> peers) {
         return peers == null ? List.of() : peers.stream().map(PeerId::toString).toList();
     }
 }

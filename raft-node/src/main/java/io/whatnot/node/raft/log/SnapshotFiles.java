@@ -22,8 +22,8 @@ import java.util.function.BooleanSupplier;
  * without a checksum. If the two positions differ, the snapshot is refused as damaged.
  */
 public final class SnapshotFiles {
-    private static final String IMAGE = "image";
-    private static final String POSITION = "position";
+    static final String IMAGE = "image";
+    static final String POSITION = "position";
 
     /** The names of the files that {@link #write} creates. */
     public static final List<String> NAMES = List.of(IMAGE, POSITION);
@@ -31,20 +31,16 @@ public final class SnapshotFiles {
     private SnapshotFiles() {}
 
     /**
-     * Writes a snapshot of the state into a folder.
+     * Writes a snapshot of the state into a folder, and returns when it is on disk.
      *
-     * @param sync whether to sync the snapshot to disk before returning
      * @param maySleep whether there is time to let other threads run; see {@link PacedOutputStream}
      */
-    public static void write(State state, SnapshotMeta meta, Path folder, boolean sync, BooleanSupplier maySleep)
-            throws IOException {
+    public static void write(State state, SnapshotMeta meta, Path folder, BooleanSupplier maySleep) throws IOException {
         Path image = folder.resolve(IMAGE);
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(image), 1 << 16)) {
             ImageWriter.write(state, new PacedOutputStream(out, maySleep));
         }
-        if (sync) {
-            CheckedFile.sync(image);
-        }
+        CheckedFile.sync(image);
         position(folder).write(text(meta));
     }
 
@@ -78,6 +74,11 @@ public final class SnapshotFiles {
         } catch (IOException e) {
             throw new IOException("its image is damaged or can't be read: " + e.getMessage(), e);
         }
+    }
+
+    /** The content of the file with the position. */
+    static byte[] position(SnapshotMeta meta) {
+        return CheckedFile.content(text(meta));
     }
 
     private static CheckedFile position(Path folder) {

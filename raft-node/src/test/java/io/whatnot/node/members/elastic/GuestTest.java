@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an instance tells its application, and what it does on the application's bad days. */
 class GuestTest {
-    static final Room STRAINED = new Room(Long.MAX_VALUE, 10 << 20, Long.MAX_VALUE, "its heap is 95 % full");
+    static final Room STRAINED = new Room(Long.MAX_VALUE, 10 << 20, "its heap is 95 % full");
 
     private static SimulatedInstance voter(World world, boolean leads) {
         return world.voters().stream()
@@ -49,23 +49,20 @@ class GuestTest {
         SimulatedInstance fit = world.start();
         SimulatedInstance old = world.start("the shop", 11);
         SimulatedInstance small = world.start();
-        small.room = new Room(1 << 10, Long.MAX_VALUE, Long.MAX_VALUE, "");
-        SimulatedInstance full = world.start();
-        full.room = new Room(Long.MAX_VALUE, Long.MAX_VALUE, 0, "");
+        small.room = new Room(1 << 10, Long.MAX_VALUE, "");
         world.pass(5_000);
 
         assertThat(fit.isReady()).isTrue();
         assertThat(fit.condition().copies()).isEqualTo(7);
         assertThat(old.condition().unready()).contains("feature level 12", "Run a newer version");
         assertThat(small.condition().unready()).contains("the data takes 1024 KiB", "-Xmx");
-        assertThat(full.condition().unready()).contains("temporary folder has 0 KiB free");
     }
 
     @Test
     void aStateThatHasGoneBeyondItsLimitStillFitsIntoAnEqualHeap() {
         World world = World.with(World.Kind.RECORD, 2);
         SimulatedInstance next = world.start();
-        next.room = new Room(world.stateBytes - 1, Long.MAX_VALUE, Long.MAX_VALUE, "");
+        next.room = new Room(world.stateBytes - 1, Long.MAX_VALUE, "");
         world.pass(5_000);
         assertThat(next.isReady()).as("the others have more heap").isFalse();
 

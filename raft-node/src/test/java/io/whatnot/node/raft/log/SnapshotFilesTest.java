@@ -35,7 +35,7 @@ final class SnapshotFilesTest {
 
     @BeforeEach
     void write() throws IOException {
-        SnapshotFiles.write(state, META, folder, true, () -> true);
+        SnapshotFiles.write(state, META, folder, () -> true);
     }
 
     private State read(SnapshotMeta meta, Collection<String> names) throws IOException {

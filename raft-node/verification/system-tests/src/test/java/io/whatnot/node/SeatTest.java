@@ -41,7 +41,6 @@ import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -562,26 +561,6 @@ final class SeatTest {
 
         assertThat(two.connect().namespace("app").get("/a").map(it -> it.value().text()))
                 .contains("v249");
-    }
-
-    @Test
-    @Tag("slow")
-    void theOnlyVoterGoesOnWhileItsSnapshotsFail() throws Exception {
-        settings.put("raft.snapshotEntries", "100");
-        Place one = new Place().lead(FIRST);
-        Namespace app = one.connect().namespace("app");
-        MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
-        Files.createFile(folder);
-        for (int i = 0; i < 250; i++) {
-            app.put("/a", Value.of("v" + i));
-        }
-        assertThat(one.nodes.node().status().getCountersOrThrow("snapshots")).isZero();
-
-        Files.delete(folder);
-        soon().until(() -> {
-            app.put("/b", Value.of("more"));
-            return one.nodes.node().status().getCountersOrThrow("snapshots") > 0;
-        });
     }
 
     @Test

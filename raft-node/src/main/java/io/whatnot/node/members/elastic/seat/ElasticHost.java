@@ -44,7 +44,7 @@ public final class ElasticHost implements Host {
      *
      * @param endpoint this instance's endpoint for clients
      * @param listen where it listens for the other instances
-     * @param folder for snapshots; the caller deletes it
+     * @param folder for temporary files; the caller deletes it
      */
     public ElasticHost(
             String cluster,
@@ -59,7 +59,7 @@ public final class ElasticHost implements Host {
         this.folder = folder;
         this.nodes = nodes;
         Memory heap = new Memory(Runtime.getRuntime().maxMemory(), options.logHeapBytes(), 0);
-        this.room = new RoomGauge(folder, heap.stateBytesMax());
+        this.room = new RoomGauge(heap.stateBytesMax());
         this.port = new RaftPort(cluster + SUFFIX, listen, transport, false);
         PeerPorts peerPorts = new PeerPorts();
         port.redirect(peerPorts::redirect);

@@ -1,32 +1,24 @@
 package io.whatnot.node.members.elastic.seat;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.SnapshotStorage;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
-import com.alipay.sofa.jraft.util.Utils;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import io.whatnot.node.raft.log.MemorySnapshots;
 import io.whatnot.node.raft.log.ReplicaStore;
 import io.whatnot.node.raft.log.SnapshotFiles;
-import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
-/** The data of one seat: entries, term and vote in memory, and snapshots in a temporary folder. */
+/** The data of one seat: entries, snapshots, term and vote, all in memory. */
 final class MemoryStore implements ReplicaStore {
     private final KeptLog log;
     private final MemoryVotes votes = new MemoryVotes();
     private final Path folder;
-    private final HeldSnapshot held;
-    private volatile @Nullable RestoringSnapshots inUse;
+    private final MemorySnapshots snapshots;
 
     /** @param folder of the instance, which has one seat at a time */
     MemoryStore(Path folder, Runnable configurationChanged) {
         this.folder = folder;
-        this.held = new HeldSnapshot(folder);
         this.log = new KeptLog(configurationChanged);
+        this.snapshots = new MemorySnapshots(log);
     }
 
     @Override
@@ -40,37 +32,8 @@ final class MemoryStore implements ReplicaStore {
     }
 
     @Override
-    public Path snapshots() {
-        return folder.resolve("snapshots");
-    }
-
-    @Override
-    public SnapshotStorage snapshotStorage(RaftOptions options) {
-        RestoringSnapshots created = new RestoringSnapshots(snapshots(), options, held);
-        inUse = created;
-        return created;
-    }
-
-    @Override
-    public void prepareSnapshot() throws IOException {
-        held.restore(snapshot -> false);
-        Files.createDirectories(snapshots());
-        if (!Files.isWritable(snapshots())) {
-            throw new AccessDeniedException(snapshots().toString());
-        }
-    }
-
-    @Override
-    public void snapshotSaved() {
-        RestoringSnapshots all = inUse;
-        if (all != null) {
-            Utils.closeQuietly(all.open()); // which holds it
-        }
-    }
-
-    @Override
-    public boolean outlivesFailedSnapshot() {
-        return true;
+    public MemorySnapshots snapshots() {
+        return snapshots;
     }
 
     @Override
@@ -97,18 +60,11 @@ final class MemoryStore implements ReplicaStore {
     @Override
     public void distrust() {}
 
-    /** Call after JRaft has stopped. It may have received a snapshot that it has not loaded. */
-    void stopped() throws IOException {
-        LocalSnapshotStorage all = new RestoringSnapshots(snapshots(), new RaftOptions(), held);
-        if (!all.init(null)) {
-            throw new IOException("the folder " + snapshots() + " can't be read");
-        }
-        try (SnapshotReader latest = all.open()) {
-            if (latest != null) {
-                log.alignWith(SnapshotFiles.voters(latest.load()));
-            } else if (log.getFirstLogIndex() > 1) {
-                throw new IOException("the snapshot in " + snapshots() + " is gone or damaged");
-            }
+    /** Call after JRaft has stopped. The engine may have loaded a snapshot that the log does not know yet. */
+    void stopped() {
+        SnapshotMeta latest = snapshots.latest();
+        if (latest != null) {
+            log.alignWith(SnapshotFiles.voters(latest));
         }
     }
 
@@ -121,7 +77,6 @@ final class MemoryStore implements ReplicaStore {
 
     void drop() {
         log.drop();
-        held.close();
-        TemporaryFolder.delete(snapshots());
+        snapshots.drop();
     }
 }

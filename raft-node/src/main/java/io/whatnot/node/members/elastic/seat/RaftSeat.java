@@ -111,19 +111,16 @@ final class RaftSeat implements Seat {
         }
     }
 
-    /** A seat whose snapshot is gone must not offer its log, so this throws. */
+    /** A seat whose replica is damaged must not offer its log, so this throws. */
     @Override
     public void seal() {
         if (stop()) {
-            try {
-                if (!isWhole) {
-                    throw new IOException("an error, such as a full heap, has damaged its replica");
-                }
-                store.stopped();
-            } catch (IOException e) {
-                fail("its data are incomplete: " + e.getMessage());
-                throw new UncheckedIOException(e);
+            if (!isWhole) {
+                String why = "an error, such as a full heap, has damaged its replica";
+                fail("its data are incomplete: " + why);
+                throw new UncheckedIOException(new IOException(why));
             }
+            store.stopped();
         }
     }
 

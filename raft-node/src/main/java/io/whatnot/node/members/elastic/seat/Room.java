@@ -3,20 +3,20 @@ package io.whatnot.node.members.elastic.seat;
 import io.whatnot.core.engine.base.ReplicatedLog.Memory;
 
 /**
- * What the application's process and machine have left for a copy of the data.
+ * What the application's process has left for a copy of the data.
  *
  * @param stateBytesMax the largest state that the heap's size allows
  * @param shortage what the host has lacked for some time, such as "its heap is 93 % full"; empty if nothing
  */
-public record Room(long stateBytesMax, long freeHeapBytes, long freeDiskBytes, String shortage) {
-    public static final Room AMPLE = new Room(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, "");
+public record Room(long stateBytesMax, long freeHeapBytes, String shortage) {
+    public static final Room AMPLE = new Room(Long.MAX_VALUE, Long.MAX_VALUE, "");
 
     /**
      * The room for the state of a full cluster, which sessions and locks take beyond the limit for elements. Another cluster gets no
      * such member, because that one would make it full.
      */
     public Room withReserve() {
-        return new Room(Memory.withReserve(stateBytesMax), freeHeapBytes, freeDiskBytes, shortage);
+        return new Room(Memory.withReserve(stateBytesMax), freeHeapBytes, shortage);
     }
 
     /**
@@ -30,11 +30,7 @@ public record Room(long stateBytesMax, long freeHeapBytes, long freeDiskBytes, S
             return "the data takes " + size(stateBytes) + ", but its heap has room for " + size(fits)
                     + ". Give it more heap (-Xmx), or delete elements";
         }
-        // The next snapshot is written before the last one is deleted.
-        return stateBytes >= freeDiskBytes / 2
-                ? "snapshots need " + size(2 * stateBytes) + ", but its temporary folder has " + size(freeDiskBytes)
-                        + " free. Make room in java.io.tmpdir, make it writable, or name another folder in the setting data"
-                : "";
+        return "";
     }
 
     private static String size(long bytes) {

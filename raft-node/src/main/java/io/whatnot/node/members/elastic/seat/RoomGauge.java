@@ -1,24 +1,21 @@
 package io.whatnot.node.members.elastic.seat;
 
 import io.whatnot.node.raft.HeapGauge;
-import java.io.File;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.lang.ref.SoftReference;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Measures what an application's process and its temporary folder have left. It never asks for a collection. */
+/** Measures what an application's heap has left. It never asks for a collection. */
 final class RoomGauge {
     /** A shortage begins above the first, and ends below the second, so that members don't change back and forth. */
     private static final int SHORT_PERCENT = 90;
 
     private static final int RELIEVED_PERCENT = 80;
-    private static final long SHORT_DISK_BYTES = 16 << 20;
 
     /** One large request of the application is no shortage. */
     private static final int SHORT_READINGS = 10;
@@ -36,7 +33,6 @@ final class RoomGauge {
                                     List.of(collector.getMemoryPoolNames()).contains(pool.getName())))
                     .toList();
 
-    private final File folder;
     private final long stateBytesMax;
 
     /** The JVM clears it before it throws an {@link OutOfMemoryError}, and otherwise keeps it while it is in use. */
@@ -46,25 +42,12 @@ final class RoomGauge {
     private int exhaustions;
     private int shortReadings;
 
-    RoomGauge(Path folder, long stateBytesMax) {
-        this.folder = folder.toFile();
+    RoomGauge(long stateBytesMax) {
         this.stateBytesMax = stateBytesMax;
     }
 
     Room measure() {
-        return of(HeapGauge.usedPercent(), freeDiskBytes());
-    }
-
-    /** A folder that was deleted is created again, so the nearest one that exists counts. */
-    private long freeDiskBytes() {
-        File nearest = folder.getAbsoluteFile();
-        while (!nearest.exists() && nearest.getParentFile() != null) {
-            nearest = nearest.getParentFile();
-        }
-        if (!nearest.isDirectory() || !nearest.canWrite()) {
-            return 0;
-        }
-        return nearest.getTotalSpace() == 0 ? Long.MAX_VALUE : nearest.getUsableSpace(); // 0 if it does not say
+        return of(HeapGauge.usedPercent());
     }
 
     /** See {@link Host#exhaustions}. */
@@ -106,16 +89,13 @@ final class RoomGauge {
         return count;
     }
 
-    Room of(int heapPercent, long freeDiskBytes) {
+    Room of(int heapPercent) {
         boolean wasShort = shortReadings >= SHORT_READINGS;
-        String shortage = "";
-        if (heapPercent >= (wasShort ? RELIEVED_PERCENT : SHORT_PERCENT)) {
-            shortage = "its heap is " + heapPercent + " % full";
-        } else if (freeDiskBytes < (wasShort ? 2 : 1) * SHORT_DISK_BYTES) {
-            shortage = "the disk of " + folder + " is nearly full, or can't be written";
-        }
+        String shortage = heapPercent >= (wasShort ? RELIEVED_PERCENT : SHORT_PERCENT)
+                ? "its heap is " + heapPercent + " % full"
+                : "";
         shortReadings = shortage.isEmpty() ? 0 : Math.min(SHORT_READINGS, shortReadings + 1);
         long freeHeapBytes = HeapGauge.usableBytes() / 100 * Math.max(1, 100 - heapPercent);
-        return new Room(stateBytesMax, freeHeapBytes, freeDiskBytes, shortReadings < SHORT_READINGS ? "" : shortage);
+        return new Room(stateBytesMax, freeHeapBytes, shortReadings < SHORT_READINGS ? "" : shortage);
     }
 }

@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class TemporaryFolder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TemporaryFolder.class);
 
-    static final String REMEDY = "Make that folder writable, in Kubernetes by an emptyDir volume, or name another one"
-            + " by the node setting \"data\"";
+    private static final String REMEDY =
+            "Make that folder writable, in Kubernetes by an emptyDir volume, or name another one"
+                    + " by the node setting \"data\"";
 
     private static final String LOCK = "in-use";
 
@@ -54,8 +55,8 @@ public final class TemporaryFolder implements AutoCloseable {
             path = Files.createTempDirectory(parent, OWN);
         } catch (IOException e) {
             throw new IOException(
-                    "an instance needs a temporary folder for snapshots, but can't create one in " + parent + " (" + e
-                            + "). " + REMEDY,
+                    "an instance needs a temporary folder, but can't create one in " + parent + " (" + e + "). "
+                            + REMEDY,
                     e);
         }
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, "whatnot-*")) {
@@ -132,7 +133,7 @@ public final class TemporaryFolder implements AutoCloseable {
     }
 
     /** Deletes a folder and its content, if it exists. A failure is only logged. */
-    public static void delete(Path folder) {
+    private static void delete(Path folder) {
         try {
             if (Files.exists(folder)) {
                 MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);

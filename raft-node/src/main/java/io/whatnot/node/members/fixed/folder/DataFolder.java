@@ -2,9 +2,12 @@ package io.whatnot.node.members.fixed.folder;
 
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.raft.base.FatalError;
+import io.whatnot.node.raft.log.DiskSnapshots;
 import io.whatnot.node.raft.log.MemoryLogStorage;
+import io.whatnot.node.raft.log.MemorySnapshots;
 import io.whatnot.node.raft.log.ReplicaStore;
 import io.whatnot.node.raft.log.SizedLogStorage;
+import io.whatnot.node.raft.log.Snapshots;
 import io.whatnot.node.raft.log.Voters;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,9 +33,11 @@ public final class DataFolder implements ReplicaStore {
 
     private final Path folder;
     private final MetadataStorage metadata;
+    private final MetadataWriter writer;
     private final LogFolder logFolder;
     private final FatalError fatal;
     private final SizedLogStorage storage;
+    private final Snapshots snapshots;
     private final boolean onDisk;
     private final boolean whole;
     private final boolean forced;
@@ -43,6 +48,7 @@ public final class DataFolder implements ReplicaStore {
     private DataFolder(
             Path folder,
             MetadataStorage metadata,
+            MetadataWriter writer,
             LogFolder logFolder,
             @Nullable DiskLogStorage disk,
             Predicate<Voters> configurations,
@@ -51,8 +57,10 @@ public final class DataFolder implements ReplicaStore {
             FatalError fatal) {
         this.folder = folder;
         this.metadata = metadata;
+        this.writer = writer;
         this.logFolder = logFolder;
         this.storage = disk != null ? disk : new MemoryLogStorage(configurations);
+        this.snapshots = disk != null ? new DiskSnapshots(logFolder.snapshots()) : new MemorySnapshots(storage);
         this.onDisk = disk != null;
         this.whole = whole;
         this.forced = forced;
@@ -119,7 +127,9 @@ public final class DataFolder implements ReplicaStore {
         } else {
             logFolder.delete();
         }
-        MetadataStorage metadata = new MetadataStorage(file, known, fatal);
+        DiskReserve reserve = new DiskReserve(volatileIn(folder).resolve("reserve"));
+        MetadataWriter writer = new MetadataWriter(file, reserve, options.logOnDisk());
+        MetadataStorage metadata = new MetadataStorage(file, known, writer, fatal);
         Predicate<Voters> configurations =
                 configuration -> metadata.noteConfiguration(configuration, options.endpoint());
         DiskLogStorage disk =
@@ -140,7 +150,7 @@ public final class DataFolder implements ReplicaStore {
                 disk.shutdown();
             }
         }
-        return new DataFolder(folder, metadata, logFolder, disk, configurations, whole, forced, fatal);
+        return new DataFolder(folder, metadata, writer, logFolder, disk, configurations, whole, forced, fatal);
     }
 
     /** Creates the folder and deletes obsolete files. */
@@ -267,6 +277,10 @@ public final class DataFolder implements ReplicaStore {
         return metadata;
     }
 
+    public MetadataWriter metadataWriter() {
+        return writer;
+    }
+
     @Override
     public SizedLogStorage storage() {
         return storage;
@@ -298,8 +312,8 @@ public final class DataFolder implements ReplicaStore {
     }
 
     @Override
-    public Path snapshots() {
-        return onDisk ? logFolder.snapshots() : volatileFolder().resolve("snapshots");
+    public Snapshots snapshots() {
+        return snapshots;
     }
 
     @Override

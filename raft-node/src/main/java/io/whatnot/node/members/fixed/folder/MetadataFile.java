@@ -5,6 +5,7 @@ import io.whatnot.node.raft.base.RaftMember;
 import io.whatnot.node.raft.log.CheckedFile;
 import io.whatnot.node.raft.log.Voters;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -107,6 +108,23 @@ public final class MetadataFile {
                 .entrySet().stream()
                         .map(founder -> Long.toHexString(founder.getValue()) + "@" + founder.getKey())
                         .collect(Collectors.joining(","));
+    }
+
+    /** Whether the process has no free file descriptor. An exception would say so only in the language of the system. */
+    boolean lacksDescriptor() {
+        try {
+            FileChannel.open(path()).close();
+            return false;
+        } catch (IOException e) {
+            return Files.isReadable(path());
+        }
+    }
+
+    /** What to do after a failed write. */
+    String remedy() {
+        return lacksDescriptor()
+                ? "Raise the limit of open files (ulimit -n)"
+                : "Make the folder writable, or free disk space";
     }
 
     /**

@@ -6,35 +6,36 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.whatnot.node.raft.base.FatalError;
 import io.whatnot.node.raft.log.Voters;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a node's metadata for JRaft. Each change is synced to disk before the call returns. A failed write stops the
- * node, because its next messages might no longer be true after a restart.
+ * Stores a node's metadata for JRaft. Each change is synced to disk before the call returns. If its {@link Writes}
+ * give up, the node stops, because its next messages might no longer be true after a restart.
  */
 public final class MetadataStorage implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStorage.class);
 
-    private static final long DESCRIPTOR_WAIT_SECONDS = 60;
-    private static final long RETRY_MILLIS = 20;
-
-    /** Other failures get a few attempts, because a descriptor may have become free just after the write. */
-    private static final int OTHER_FAILURES_MAX = 5;
+    /** Writes the file, with as many attempts as the kind of log calls for. */
+    interface Writes {
+        void write(RaftMetadata metadata) throws IOException;
+    }
 
     private final MetadataFile file;
+    private final Writes writes;
     private final FatalError fatal;
     private volatile RaftMetadata metadata;
     private volatile boolean writing;
     private boolean closed;
 
     public MetadataStorage(MetadataFile file, RaftMetadata metadata, FatalError fatal) {
+        this(file, metadata, file::write, fatal);
+    }
+
+    MetadataStorage(MetadataFile file, RaftMetadata metadata, Writes writes, FatalError fatal) {
         this.file = file;
+        this.writes = writes;
         this.metadata = metadata;
         this.fatal = fatal;
     }
@@ -73,63 +74,18 @@ public final class MetadataStorage implements RaftMetaStorage {
         }
         writing = true;
         try {
-            write(changed);
+            writes.write(changed);
         } catch (IOException e) {
             LOG.error("the Raft metadata can't be written to {}", file.path(), e);
             fatal.stop("the Raft metadata can't be written to " + file.path() + ": " + e.getMessage()
                     + ". Without it this node can't vote safely. "
-                    + (lacksDescriptor()
-                            ? "Raise the limit of open files (ulimit -n),"
-                            : "Make the folder writable, or free disk space,")
-                    + " and start the node again");
+                    + file.remedy() + ", and start the node again");
             return false;
         } finally {
             writing = false;
         }
         metadata = changed;
         return true;
-    }
-
-    /**
-     * Writes the file, and waits if the process has no free file descriptor. Such a shortage often hits all nodes at
-     * once and ends soon. If they all stopped, the state would be lost. For Raft, the wait is the same as a slow disk.
-     */
-    private void write(RaftMetadata changed) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DESCRIPTOR_WAIT_SECONDS);
-        boolean warned = false;
-        int otherFailures = 0;
-        while (true) {
-            try {
-                file.write(changed);
-                return;
-            } catch (IOException e) {
-                otherFailures = lacksDescriptor() ? 0 : otherFailures + 1;
-                if (otherFailures == OTHER_FAILURES_MAX
-                        || System.nanoTime() - deadline > 0
-                        || Thread.currentThread().isInterrupted()) {
-                    throw e;
-                }
-            }
-            if (otherFailures == 0 && !warned) {
-                warned = true;
-                LOG.warn(
-                        "there is no free file descriptor to write {}; waiting for up to {} s. Raise the limit of"
-                                + " open files (ulimit -n)",
-                        file.path(),
-                        DESCRIPTOR_WAIT_SECONDS);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
-        }
-    }
-
-    /** Tries to open a readable file. An exception would name the reason only in the language of the system. */
-    private boolean lacksDescriptor() {
-        try {
-            FileChannel.open(file.path()).close();
-            return false;
-        } catch (IOException e) {
-            return Files.isReadable(file.path());
-        }
     }
 
     /** Remembers a configuration if it is the latest; call before its entry is acknowledged. */

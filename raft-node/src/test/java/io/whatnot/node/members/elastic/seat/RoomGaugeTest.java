@@ -3,13 +3,10 @@ package io.whatnot.node.members.elastic.seat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.testing.StartsProcesses;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,37 +14,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RoomGaugeTest {
     private static final long GIB = 1 << 30;
 
-    private final RoomGauge gauge = new RoomGauge(Path.of("snapshots"), GIB);
+    private final RoomGauge gauge = new RoomGauge(GIB);
 
-    private String after(int readings, int heapPercent, long freeDiskBytes) {
+    private String after(int readings, int heapPercent) {
         for (int i = 1; i < readings; i++) {
-            gauge.of(heapPercent, freeDiskBytes);
+            gauge.of(heapPercent);
         }
-        return gauge.of(heapPercent, freeDiskBytes).shortage();
-    }
-
-    @Test
-    void aDeletedFolderHasRoomButOneBelowAFileHasNone(@TempDir Path parent) throws IOException {
-        assertThat(new RoomGauge(parent.resolve("deleted"), GIB).measure().lacksFor(0, 0))
-                .isEmpty();
-        Path file = Files.createFile(parent.resolve("file"));
-        assertThat(new RoomGauge(file.resolve("folder"), GIB).measure().lacksFor(0, 0))
-                .contains("make it writable");
+        return gauge.of(heapPercent).shortage();
     }
 
     @Test
     void aShortageBeginsWhenItHasLastedAndEndsWithRealRelief() {
-        assertThat(after(9, 95, GIB)).isEmpty();
-        assertThat(after(20, 85, GIB)).isEmpty();
-        assertThat(after(10, 95, GIB)).isEqualTo("its heap is 95 % full");
-        assertThat(after(20, 85, GIB)).isEqualTo("its heap is 85 % full");
-        assertThat(after(1, 79, GIB)).isEmpty();
-        assertThat(after(10, 50, 1 << 20)).contains("disk of snapshots");
+        assertThat(after(9, 95)).isEmpty();
+        assertThat(after(20, 85)).isEmpty();
+        assertThat(after(10, 95)).isEqualTo("its heap is 95 % full");
+        assertThat(after(20, 85)).isEqualTo("its heap is 85 % full");
+        assertThat(after(1, 79)).isEmpty();
     }
 
     /** Prints the exhaustions after its old pool has often been full of garbage, and then after a real error. */
     public static void main(String[] arguments) {
-        RoomGauge gauge = new RoomGauge(Path.of("snapshots"), GIB);
+        RoomGauge gauge = new RoomGauge(GIB);
         Deque<byte[]> live = new ArrayDeque<>();
         for (int i = 0; i < 20_000; i++) {
             live.add(new byte[1 << 16]);

@@ -1,12 +1,17 @@
 package io.whatnot.node.cluster;
 
+import static com.google.common.io.RecursiveDeleteOption.ALLOW_INSECURE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.MoreFiles;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,9 +46,9 @@ final class DamagedSnapshotClusterTest {
 
     @ParameterizedTest(name = "log on disk: {0}")
     @ValueSource(booleans = {false, true})
-    void whoIsSentADamagedSnapshotTakesNothingFromItAndStopsAndTheNextOneIsTaken(boolean onDisk) throws Exception {
+    void aNodeRefusesADamagedSnapshotAndTakesTheNextOne(boolean onDisk) throws Exception {
         cluster = TestCluster.of(folder, 3, 100);
-        cluster.logOnDisk(false);
+        cluster.logOnDisk(true);
         cluster.startAll();
         int leader = cluster.awaitLeader();
         int behind = (leader + 1) % 3;
@@ -59,13 +64,27 @@ final class DamagedSnapshotClusterTest {
                 Files.write(image, bytes);
             }
 
-            cluster.logOnDisk(onDisk);
-            cluster.start(behind);
-
-            await().atMost(PATIENCE).until(() -> !cluster.fatal(behind).isEmpty());
-            assertThat(cluster.fatal(behind).get(0))
-                    .contains("is damaged and was not used (its image is damaged or can't be read: the"
-                            + " image is damaged: its checksum is ");
+            if (onDisk) {
+                cluster.start(behind);
+                await().atMost(PATIENCE).until(() -> !cluster.fatal(behind).isEmpty());
+                assertThat(cluster.fatal(behind).get(0))
+                        .contains("is damaged and was not used (its image is damaged or can't be read: the"
+                                + " image is damaged: its checksum is ");
+            } else {
+                MoreFiles.deleteRecursively(cluster.data(behind).resolve("raft-log"), ALLOW_INSECURE);
+                cluster.logOnDisk(false);
+                PrintStream original = System.err;
+                ByteArrayOutputStream log = new ByteArrayOutputStream();
+                System.setErr(new PrintStream(log, true, UTF_8));
+                try {
+                    cluster.start(behind);
+                    await().atMost(PATIENCE)
+                            .until(() -> log.toString(UTF_8).contains("the image is damaged: its checksum is"));
+                } finally {
+                    System.setErr(original);
+                }
+                assertThat(cluster.fatal(behind)).isEmpty();
+            }
             assertThat(cluster.node(behind).engine().state().elements().namespaces())
                     .isEmpty();
             assertThat(senders).flatMap(cluster::fatal).isEmpty();
@@ -117,7 +136,7 @@ final class DamagedSnapshotClusterTest {
     /** A node's snapshot, if it has one of at least the 250th entry and makes none. */
     private Optional<Path> image(int node) throws IOException {
         try (Stream<Path> all =
-                Files.list(cluster.data(node).resolve("volatile").resolve("snapshots"))) {
+                Files.list(cluster.data(node).resolve("raft-log").resolve("snapshots"))) {
             List<Path> images = all.map(each -> each.resolve("image")).toList();
             return images.size() == 1 && images.get(0).toString().contains("snapshot_") && index(images.get(0)) >= 250
                     ? Optional.of(images.get(0))

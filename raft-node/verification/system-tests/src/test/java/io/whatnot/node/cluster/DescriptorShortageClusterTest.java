@@ -84,7 +84,7 @@ final class DescriptorShortageClusterTest {
                     NamespaceManager.builder().sessionTtl(ttl).connect(cluster.endpoint(leader))) {
                 client.namespace("shop").put("/a", Value.of("1"));
                 await().atMost(Duration.ofSeconds(30))
-                        .until(() -> !node.isAlive() || node.output().contains("no free file descriptor"));
+                        .until(() -> !node.isAlive() || node.output().contains("Raise the limit of open files"));
                 node.allowDescriptors();
 
                 MetadataFile file = new MetadataFile(cluster.data(follower));

@@ -8,11 +8,12 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.StartsProcesses;
-import io.whatnot.core.testing.TestSize;
+import io.whatnot.node.members.fixed.folder.MetadataFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -21,10 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A leader whose disk takes no more: it stops and says so, the others go on, and what was acknowledged is there. */
+/** Nodes whose disks take no more. Nothing that was acknowledged is lost, and only a node with its log on disk stops. */
 @Timeout(120)
 @StartsProcesses
 final class DiskFailureClusterTest {
@@ -56,15 +55,10 @@ final class DiskFailureClusterTest {
         return IntStream.range(0, 3).filter(i -> i != node).toArray();
     }
 
-    static List<String> logs() {
-        return TestSize.isFull() ? List.of("memory", "rocksdb") : List.of("memory");
-    }
-
-    @ParameterizedTest
-    @MethodSource("logs")
-    void aLeaderThatCannotWriteItsMetadataStopsBeforeItSaysWhatHangsOnThemAndTheOthersGoOn(String log)
-            throws Exception {
-        cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS, "--raft.log=" + log);
+    @Test
+    @Tag("slow")
+    void aLeaderWithALogOnDiskThatCannotWriteItsMetadataStopsAndTheOthersGoOn() throws Exception {
+        cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS, "--raft.log=rocksdb");
         int leader = cluster.awaitLeader();
         try (NamespaceManager before = connect(Duration.ofSeconds(20))) {
             before.namespace("shop").put("/before", Value.of("x"));
@@ -92,6 +86,73 @@ final class DiskFailureClusterTest {
                         .contains("/before", "/after");
                 assertThat(lease.isHeld()).isTrue();
             }
+        }
+    }
+
+    @Test
+    void aLeaderWithALogInMemoryThatCannotWriteItsMetadataHandsOverAndWaits() throws Exception {
+        cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS, "--raft.log=memory");
+        int leader = cluster.awaitLeader();
+        try (NamespaceManager pinned = NamespaceManager.builder()
+                .followLeader(false)
+                .sessionTtl(PATIENCE)
+                .connect(cluster.endpoint(leader))) {
+            pinned.namespace("shop").put("/before", Value.of("x"));
+            Path inTheWay = Files.createDirectory(cluster.data(leader).resolve("raft-metadata.new"));
+
+            // The leader's disk has to know of a longer TTL before it is granted.
+            try (NamespaceManager after = connect(Duration.ofMinutes(5))) {
+                LeaseContext lease = after.namespace("shop").lease("/lock").acquire();
+                int next = cluster.awaitLeader(othersThan(leader));
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(pinned.health().problem())
+                                .hasValueSatisfying(problem -> assertThat(problem)
+                                        .contains(
+                                                cluster.endpoint(leader),
+                                                "can't write its Raft metadata",
+                                                "free disk space")
+                                        .doesNotContain(folder.toString())));
+                assertThat(after.health().isHealthy()).isTrue();
+
+                Files.delete(inTheWay);
+                cluster.awaitCaughtUp(leader, next);
+                await().atMost(PATIENCE).until(() -> pinned.health().isHealthy());
+                assertThat(lease.isHeld()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void nodesWithTheirLogInMemoryKeepTheDataWhileNoneOfThemCanWriteAFile() throws Exception {
+        cluster = ProcessCluster.start(
+                folder, 3, ProcessCluster.SHORT_ELECTIONS, "--raft.log=memory", "--raft.snapshotEntries=100");
+        int leader = cluster.awaitLeader();
+        try (NamespaceManager client = connect(Duration.ofMinutes(1))) {
+            Namespace ns = client.namespace("shop");
+            LeaseContext lease = ns.lease("/lock").acquire();
+            List<Path> inTheWay = new ArrayList<>();
+            for (int node = 0; node < 3; node++) {
+                MetadataFile file = new MetadataFile(cluster.data(node));
+                await().atMost(PATIENCE).until(() -> file.read().orElseThrow().longestTtlMillis() >= 60_000);
+                inTheWay.add(Files.createDirectory(cluster.data(node).resolve("raft-metadata.new")));
+                cluster.node(node).limitFiles(100_000); // less than a snapshot
+            }
+
+            for (int i = 0; i < 350; i++) {
+                ns.put("/data/" + i, Value.of("x".repeat(1_000)));
+            }
+            assertThat(cluster.counter(leader, "snapshots")).isGreaterThan(1);
+
+            cluster.node(leader).kill(); // the others can't vote
+            await().atMost(PATIENCE)
+                    .until(() -> client.health().problem().orElse("").contains("can't write its Raft metadata"));
+            for (Path each : inTheWay) {
+                Files.delete(each);
+            }
+
+            assertThat(ns.children("/data")).hasSize(350);
+            await().atMost(PATIENCE).until(() -> client.health().isHealthy());
+            assertThat(lease.isHeld()).isTrue();
         }
     }
 

@@ -36,14 +36,16 @@ final class MoveToDiskClusterTest {
 
     @Test
     void nodesOfBothKindsWorkTogetherUntilAllRemember() throws Exception {
-        cluster = TestCluster.of(folder, 3);
+        cluster = TestCluster.of(folder, 3, 100);
         cluster.logOnDisk(false);
         cluster.shortElections();
         cluster.startAll();
         long token;
         try (NamespaceManager client = cluster.connect("client")) {
             Namespace ns = client.namespace("shop");
-            ns.put("/kept", Value.of("x"));
+            for (int i = 0; i < 250; i++) { // so that the nodes get the data as snapshots
+                ns.put("/kept", Value.of("x"));
+            }
             for (int i = 0; i < 3; i++) {
                 int node = i;
                 cluster.stop(node);

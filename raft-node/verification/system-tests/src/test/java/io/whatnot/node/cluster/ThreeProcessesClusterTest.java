@@ -222,7 +222,7 @@ final class ThreeProcessesClusterTest {
     @Test
     @Tag("slow")
     void aReceivedSnapshotIsDeletedWhenTheFollowerHasANewerOne() throws Exception {
-        cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100");
+        cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb", "--raft.snapshotEntries=100");
         int leader = cluster.awaitLeader();
         int follower = (leader + 1) % 3;
         try (NamespaceManager client = cluster.connect("client")) {
@@ -235,7 +235,7 @@ final class ThreeProcessesClusterTest {
             writeEntries(ns, "after", 200);
             await().until(() -> cluster.counter(follower, "snapshots") > 0);
         }
-        Path snapshots = cluster.data(follower).resolve("volatile").resolve("snapshots");
+        Path snapshots = cluster.data(follower).resolve("raft-log").resolve("snapshots");
         await().untilAsserted(() -> assertThat(snapshots.toFile().list()).hasSize(1));
     }
 

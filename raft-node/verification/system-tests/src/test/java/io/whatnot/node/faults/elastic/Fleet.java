@@ -117,7 +117,7 @@ final class Fleet implements AutoCloseable {
         flags.addAll(List.of(
                 "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
                 "-Dsun.net.inetaddr.ttl=1",
-                // A process that is killed can't delete its snapshots. With a database, only those that share its
+                // A process that is killed can't delete its folder. With a database, only those that share its
                 // folder can prove its death.
                 "-Djava.io.tmpdir="
                         + Files.createDirectories(folder.resolve("tmp" + Math.floorMod(address.hashCode(), MACHINES))),
