@@ -113,15 +113,36 @@ public sealed interface ClusterCommand extends Command {
      *
      * @param deadlocks the first request of each fails, unless one of the listed waits has ended
      * @param overtakers each is granted before the earlier requests, unless a held lock blocks it
+     * @param stillWaiting the overtakers are only granted while all these requests wait
+     * @param stillHeld and only if all these leases are held
      */
-    record ResolveWaits(List<Cycle> deadlocks, List<Long> overtakers) implements ClusterCommand {
-        /** How many requests a cycle lists, and about how many a command names. */
+    record ResolveWaits(List<Cycle> deadlocks, List<Long> overtakers, List<Long> stillWaiting, List<Hold> stillHeld)
+            implements ClusterCommand {
+        /** How many requests a cycle lists, and about how many a command fails or grants. */
         public static final int REQUESTS_MAX = 1_000;
+
+        /** How many requests and leases the overtakers of a command may rely on. */
+        public static final int PROOF_MAX = 10_000;
 
         public ResolveWaits {
             deadlocks = List.copyOf(deadlocks);
             overtakers = List.copyOf(overtakers);
+            stillWaiting = List.copyOf(stillWaiting);
+            stillHeld = List.copyOf(stillHeld);
         }
+
+        /** Without conditions for the overtakers. */
+        public ResolveWaits(List<Cycle> deadlocks, List<Long> overtakers) {
+            this(deadlocks, overtakers, List.of(), List.of());
+        }
+
+        /** The form that a cluster of this feature level can apply. */
+        public ResolveWaits at(int level) {
+            return level >= minLevel() ? this : new ResolveWaits(deadlocks, overtakers);
+        }
+
+        /** A lease that belongs to the owner of a waiting request. */
+        public record Hold(LeaseId lease, long request) {}
 
         /**
          * Requests of which each waits for a lease of the next one's owner, and the last for one of the first.
@@ -138,7 +159,7 @@ public sealed interface ClusterCommand extends Command {
 
         @Override
         public int minLevel() {
-            return FeatureLevel.FIFTEENTH;
+            return stillWaiting.isEmpty() && stillHeld.isEmpty() ? FeatureLevel.FIFTEENTH : FeatureLevel.SIXTEENTH;
         }
     }
 

@@ -73,7 +73,7 @@ public final class FeatureLevel {
      */
     public static final int FIFTEENTH = 15;
 
-    /** Nothing yet. */
+    /** {@link ClusterCommand.ResolveWaits} names the waits that its overtakers rely on. */
     public static final int SIXTEENTH = 16;
 
     /** The newest level of the release before this version. Leaders raise their clusters to it. */

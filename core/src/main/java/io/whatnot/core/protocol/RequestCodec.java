@@ -196,8 +196,15 @@ public final class RequestCodec {
             case ClusterCommand.SettleTtl settle ->
                 message.setClusterSettleTtl(V1.ClusterSettleTtl.newBuilder().setRevision(settle.revision()));
             case ClusterCommand.ResolveWaits resolve -> {
-                V1.ClusterResolveWaits.Builder waits =
-                        V1.ClusterResolveWaits.newBuilder().addAllOvertakers(resolve.overtakers());
+                V1.ClusterResolveWaits.Builder waits = V1.ClusterResolveWaits.newBuilder()
+                        .addAllOvertakers(resolve.overtakers())
+                        .addAllStillWaiting(resolve.stillWaiting());
+                for (ClusterCommand.ResolveWaits.Hold hold : resolve.stillHeld()) {
+                    waits.addStillHeld(V1.ClusterResolveWaits.Hold.newBuilder()
+                            .setSession(hold.lease().session())
+                            .setSequence(hold.lease().sequence())
+                            .setRequest(hold.request()));
+                }
                 for (ClusterCommand.ResolveWaits.Cycle cycle : resolve.deadlocks()) {
                     waits.addDeadlocks(V1.ClusterResolveWaits.Cycle.newBuilder()
                             .setSize(cycle.size())
@@ -447,7 +454,12 @@ public final class RequestCodec {
                                 .map(cycle -> new ClusterCommand.ResolveWaits.Cycle(
                                         known(cycle).getSize(), cycle.getRequestsList()))
                                 .toList(),
-                        waits.getOvertakersList());
+                        waits.getOvertakersList(),
+                        waits.getStillWaitingList(),
+                        waits.getStillHeldList().stream()
+                                .map(hold -> new ClusterCommand.ResolveWaits.Hold(
+                                        new LeaseId(known(hold).getSession(), hold.getSequence()), hold.getRequest()))
+                                .toList());
             }
             case ADMIN_END_RECOVERY -> {
                 known(message.getAdminEndRecovery());

@@ -150,7 +150,10 @@ public final class Generated {
                 () -> new ClusterCommand.ResolveWaits(
                         List.of(new ClusterCommand.ResolveWaits.Cycle(
                                 2 + random.nextInt(3), List.of(number(), number()))),
-                        List.of(number())));
+                        List.of(number()),
+                        List.of(number()),
+                        List.of(new ClusterCommand.ResolveWaits.Hold(
+                                new LeaseId(number() | 1, number() | 1), number()))));
         generate(AdminCommand.EndRecovery.class, AdminCommand.EndRecovery::new);
         generate(ClusterCommand.Identify.class, () -> new ClusterCommand.Identify(random.nextLong() | 1));
         generate(

@@ -32,13 +32,15 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** More work than one entry does, and larger graphs than a command searches. */
 class CrowdTest {
     private static final int MANY = 6_000;
     private static final int MORE_THAN_A_SEARCH = 600;
 
-    private final Machine machine = new Machine().found(FeatureLevel.FIFTEENTH).crowded();
+    private final Machine machine = new Machine().found(FeatureLevel.NEWEST).crowded();
     private final Client ann = machine.open("ann");
     private final Client bob = machine.open("bob");
     private final Client crowd = machine.open("crowd");
@@ -262,6 +264,65 @@ class CrowdTest {
             assertThat(workers.stream().filter(crowd::holds)).containsExactly(worker);
             crowd.release(worker);
         }
+    }
+
+    /** The backup waits for the jobs, job i for worker i, and each worker is queued behind the backup. */
+    private final class Workers {
+        final List<LeaseId> tasks;
+        final List<LeaseId> workers;
+        final List<LeaseId> jobs;
+
+        Workers() {
+            jobsAndBackup();
+            tasks = times(
+                    100,
+                    i -> granted(crowd.as("worker" + i).lock(element("/tasks/" + i)))
+                            .id());
+            workers = times(
+                    100,
+                    i -> queued(crowd.as("worker" + i).lock(element("/data/out/" + i)))
+                            .id());
+            jobs = times(
+                    100,
+                    i -> queued(crowd.as("job" + i).lock(element("/tasks/" + i)))
+                            .id());
+        }
+
+        List<LeaseId> waiting() {
+            return workers.stream().filter(crowd::waitsWith).toList();
+        }
+    }
+
+    @ParameterizedTest(name = "the tasks are released: {0}")
+    @ValueSource(booleans = {true, false})
+    void nobodyOvertakesBecauseOfWaitsThatHaveEndedSinceTheSearch(boolean releases) {
+        Workers crowded = new Workers();
+        List<? extends Command> found = search();
+        if (releases) {
+            crowded.tasks.forEach(crowd::release);
+        } else {
+            crowded.jobs.stream().filter(crowd::waitsWith).forEach(crowd::cancel);
+        }
+        List<LeaseId> behindTheBackup = crowded.waiting();
+
+        resolve(found);
+
+        assertThat(crowded.waiting()).isNotEmpty().isEqualTo(behindTheBackup);
+        assertThat(search()).isEmpty();
+    }
+
+    @Test
+    void otherLocksAndQueuesDoNotOutdateASearch() {
+        LeaseId other = granted(bob.as("first").lock(element("/other"))).id();
+        queued(bob.as("second").lock(element("/other")));
+        Workers crowded = new Workers();
+        List<? extends Command> found = search();
+        bob.release(other);
+        crowd.release(new LeaseId(crowd.session(), 300)); // a job that waits for no worker
+
+        resolve(found);
+
+        assertThat(crowded.workers).allMatch(crowd::holds);
     }
 
     @Test

@@ -60,10 +60,13 @@ final class WaitResolver {
 
     private void search() {
         long start = loop.nanoTime();
-        Locks locks = node.state().locks();
+        State state = node.state();
+        Locks locks = state.locks();
         List<ClusterCommand.ResolveWaits> found = List.of();
         try {
-            found = CycleSearch.search(locks);
+            found = CycleSearch.search(locks).stream()
+                    .map(command -> command.at(state.level()))
+                    .toList();
         } catch (RuntimeException bug) {
             LOG.error("the search for deadlocks has failed; it is repeated when the locks change", bug);
         }

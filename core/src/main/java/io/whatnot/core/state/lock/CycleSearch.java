@@ -2,18 +2,18 @@ package io.whatnot.core.state.lock;
 
 import io.whatnot.core.model.ClusterCommand.ResolveWaits;
 import io.whatnot.core.model.ClusterCommand.ResolveWaits.Cycle;
-import io.whatnot.core.model.Target;
 import io.whatnot.core.state.map.OrderedMap;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -22,31 +22,18 @@ import java.util.stream.IntStream;
  * So nothing here is part of the rules of a feature level. PostgreSQL divides the work similarly, with a quick rule in
  * the queue and a later search of the graph.
  *
- * <p>A thousand requests that wait for a thousand holders would need a million edges. So edges go through nodes that
- * stand for groups, and the graph is about as large as the state:
- *
- * <ul>
- *   <li>A queue or pool has a node. Its requests lead there, and it leads to the requests of the owners that block it.
- *   <li>Each place in a queue has a node, which leads to its request and to the place before it. A request leads to the
- *       last earlier place of each conflicting queue.
- * </ul>
- *
- * <p>A cycle of the first kind of edges is a deadlock. With both kinds, a request may overtake if all requests before it
- * are in its strongly connected component, and that component waits for a lease of its owner.
+ * <p>A cycle without places in the {@link SearchGraph} is a deadlock. With places, a request may overtake if all requests
+ * before it are in its strongly connected component, and that component waits for a lease of its owner.
  */
 public final class CycleSearch {
     private final Locks locks;
-    private final Digraph graph = new Digraph();
-
-    /** In order of arrival. These are the first nodes. */
-    private final List<WaitingRequest> requests = new ArrayList<>();
+    private final SearchGraph waits;
+    private final Digraph graph;
 
     private CycleSearch(Locks locks) {
         this.locks = locks;
-        for (OrderedMap.Entry<Long, WaitingRequest> request : locks.waiting()) {
-            requests.add(request.value());
-            graph.addNode();
-        }
+        this.waits = new SearchGraph(locks);
+        this.graph = waits.graph();
     }
 
     /** The commands that resolve what it finds, each small enough for an entry. Unless there is none, search again after them. */
@@ -62,77 +49,40 @@ public final class CycleSearch {
     }
 
     private List<ResolveWaits> search() {
-        addEdgesToHolders();
         List<Cycle> deadlocks = deadlocks();
-        return deadlocks.isEmpty()
-                ? commands(overtakers(), arrival -> 1, part -> new ResolveWaits(List.of(), part))
-                : commands(deadlocks, cycle -> cycle.requests().size(), part -> new ResolveWaits(part, List.of()));
-    }
-
-    private static <T> List<ResolveWaits> commands(
-            List<T> found, ToIntFunction<T> requests, Function<List<T>, ResolveWaits> command) {
-        List<ResolveWaits> commands = new ArrayList<>();
-        for (int from = 0, to = 0; from < found.size(); from = to) {
-            for (int named = 0; to < found.size() && named < ResolveWaits.REQUESTS_MAX; to++) {
-                named += requests.applyAsInt(found.get(to));
-            }
-            commands.add(command.apply(found.subList(from, to)));
-        }
-        return commands;
-    }
-
-    private void addEdgesToHolders() {
-        Map<Object, Integer> groups = new LinkedHashMap<>();
-        for (int node = 0; node < requests.size(); node++) {
-            int holder = node;
-            locks.holdings().visit(requests.get(holder).owner(), (lease, namespace, held) -> {
-                for (Object blocked : blockedBy(namespace, held)) {
-                    graph.addEdge(groups.computeIfAbsent(blocked, unknown -> graph.addNode()), holder);
-                }
-                return true;
-            });
-        }
-        for (int node = 0; node < requests.size(); node++) {
-            WaitingRequest request = requests.get(node);
-            for (Object joined : request.isClaim() ? List.of(poolOf(request)) : Queues.of(request)) {
-                Integer group = groups.get(joined);
-                if (group != null) {
-                    graph.addEdge(node, group);
-                }
-            }
-        }
-    }
-
-    /** The queues, or the pool, whose requests all wait for a held target. */
-    private List<?> blockedBy(String namespace, Target held) {
-        if (!held.isClaim()) {
-            return locks.queues().against(namespace, held);
-        }
-        return locks.pools().of(namespace, held).isOfOne() ? List.of(Pools.placeOf(namespace, held)) : List.of();
-    }
-
-    private static Pools.Place poolOf(WaitingRequest claim) {
-        return Pools.placeOf(claim.namespace(), claim.targets().get(0));
+        return deadlocks.isEmpty() ? overtakers() : commands(deadlocks);
     }
 
     // ---- deadlocks
+
+    private static List<ResolveWaits> commands(List<Cycle> found) {
+        List<ResolveWaits> commands = new ArrayList<>();
+        for (int from = 0, to = 0; from < found.size(); from = to) {
+            for (int named = 0; to < found.size() && named < ResolveWaits.REQUESTS_MAX; to++) {
+                named += found.get(to).requests().size();
+            }
+            commands.add(new ResolveWaits(found.subList(from, to), List.of()));
+        }
+        return commands;
+    }
 
     /** In each component, looks for the cycles between the oldest request that wants them broken and the others. */
     private List<Cycle> deadlocks() {
         int[] component = graph.components();
         Map<Integer, Integer> roots = new LinkedHashMap<>();
-        for (int node = 0; node < requests.size(); node++) {
+        for (int node = 0; node < waits.requestCount(); node++) {
             if (isCut(node)) {
                 roots.putIfAbsent(component[node], node);
             }
         }
-        int[] fromRoot = graph.shortestPaths(roots.values(), component);
-        int[] toRoot = graph.reversed().shortestPaths(roots.values(), component);
+        SearchGraph.Paths paths = waits.paths(roots.values(), component);
+        int[] fromRoot = paths.fromRoot();
+        int[] toRoot = paths.toRoot();
         List<Cycle> found = new ArrayList<>();
-        int room = 4 * requests.size(); // cycles can overlap, and all of them together could take quadratic time
+        int room = 4 * waits.requestCount(); // cycles can overlap, and all of them together could take quadratic time
         BitSet skipped = new BitSet();
-        for (int node = requests.size() - 1; node >= 0 && room > 0; node--) {
-            WaitingRequest request = requests.get(node);
+        for (int node = waits.requestCount() - 1; node >= 0 && room > 0; node--) {
+            WaitingRequest request = waits.request(node);
             boolean isOwnDeadlock = request.isClaim() && DeadlockSearch.waitFor(locks, request, request) != null;
             if (!isOwnDeadlock && (fromRoot[node] == node || fromRoot[node] == Digraph.NONE || skipped.get(node))) {
                 continue;
@@ -148,7 +98,7 @@ public final class CycleSearch {
     }
 
     private boolean isCut(int node) {
-        return locks.cutsDeadlocksIn(requests.get(node).namespace());
+        return locks.cutsDeadlocksIn(waits.request(node).namespace());
     }
 
     /** Goes from a node towards its root, up to the path from that root to the node. Returns only the requests. */
@@ -160,13 +110,13 @@ public final class CycleSearch {
         Set<Integer> onTheWay = new TreeSet<>(back);
         List<Integer> cycle = new ArrayList<>();
         int node = start;
-        for (; node >= requests.size() || !onTheWay.contains(node); node = toRoot[node]) {
+        for (; !waits.isRequest(node) || !onTheWay.contains(node); node = toRoot[node]) {
             cycle.add(node);
         }
         for (int i = back.indexOf(node); i >= 0; i--) {
             cycle.add(back.get(i));
         }
-        cycle.removeIf(each -> each >= requests.size());
+        cycle.removeIf(each -> !waits.isRequest(each));
         return cycle;
     }
 
@@ -175,73 +125,91 @@ public final class CycleSearch {
         return new Cycle(
                 cycle.size(),
                 IntStream.range(0, Math.min(cycle.size(), ResolveWaits.REQUESTS_MAX))
-                        .mapToObj(i -> requests.get(cycle.get((youngest + i) % cycle.size()))
+                        .mapToObj(i -> waits.request(cycle.get((youngest + i) % cycle.size()))
                                 .arrival())
                         .toList());
     }
 
     // ---- overtakers
 
-    private List<Long> overtakers() {
-        int firstPlace = graph.size();
-        addEdgesToEarlierRequests();
+    private List<ResolveWaits> overtakers() {
+        waits.addPlaces();
         int[] component = graph.components();
-        BitSet waitedFor = new BitSet();
-        for (int node = requests.size(); node < firstPlace; node++) {
+        Map<Integer, Integer> blockedGroups = groupsThatWaitWithin(component);
+        BitSet leadsOut = leadingOut(component, blockedGroups.keySet());
+        Map<Integer, List<Integer>> byComponent = new LinkedHashMap<>();
+        for (int node : blockedGroups.keySet()) {
+            if (!leadsOut.get(node) && isGrantableOrUndecided(waits.request(node))) {
+                byComponent
+                        .computeIfAbsent(component[node], _ -> new ArrayList<>())
+                        .add(node);
+            }
+        }
+        if (byComponent.isEmpty()) {
+            return List.of();
+        }
+        Map<Integer, Integer> roots = new LinkedHashMap<>();
+        for (int node = 0; node < waits.requestCount(); node++) {
+            roots.putIfAbsent(component[node], node);
+        }
+        return prove(byComponent.values(), blockedGroups, waits.paths(roots.values(), component));
+    }
+
+    /** For each request whose owner a group of its own component waits for, such a group. */
+    private Map<Integer, Integer> groupsThatWaitWithin(int[] component) {
+        Map<Integer, Integer> groups = new TreeMap<>();
+        for (int node = waits.requestCount(); node < waits.firstPlace(); node++) {
             int group = node;
             graph.forEachSuccessor(group, holder -> {
                 if (component[holder] == component[group]) {
-                    waitedFor.set(holder);
+                    groups.putIfAbsent(holder, group);
                 }
             });
         }
-        // The requests and places that lead out of their component. A place leads only to earlier nodes.
+        return groups;
+    }
+
+    /** The places, and those of the requests, that have an earlier request outside their component. */
+    private BitSet leadingOut(int[] component, Set<Integer> requests) {
         BitSet leadsOut = new BitSet();
-        IntStream.concat(IntStream.range(firstPlace, graph.size()), waitedFor.stream())
+        // A place leads only to earlier nodes.
+        IntStream.concat(
+                        IntStream.range(waits.firstPlace(), graph.size()),
+                        requests.stream().mapToInt(node -> node))
                 .forEach(node -> graph.forEachSuccessor(node, next -> {
-                    boolean isGroup = next >= requests.size() && next < firstPlace;
-                    if (!isGroup
-                            && (component[next] != component[node] || (next >= firstPlace && leadsOut.get(next)))) {
+                    if (!waits.isGroup(next)
+                            && (component[next] != component[node] || (waits.isPlace(next) && leadsOut.get(next)))) {
                         leadsOut.set(node);
                     }
                 }));
-        waitedFor.andNot(leadsOut);
-        return waitedFor.stream()
-                .mapToObj(requests::get)
-                .filter(this::isGrantableOrUndecided)
-                .map(WaitingRequest::arrival)
-                .toList();
+        return leadsOut;
     }
 
-    private void addEdgesToEarlierRequests() {
-        // Only queues that conflict with some request need places.
-        Map<Queues.Queue, Integer> lastPlaces = new LinkedHashMap<>();
-        requests.forEach(request -> against(request).forEach(queue -> lastPlaces.put(queue, Digraph.NONE)));
-        for (int node = 0; node < requests.size(); node++) {
-            for (Queues.Queue queue : against(requests.get(node))) {
-                int last = lastPlaces.getOrDefault(queue, Digraph.NONE);
-                if (last != Digraph.NONE) {
-                    graph.addEdge(node, last);
+    /** Each component gets its own commands, so that a change in one does not void the result for another. */
+    private List<ResolveWaits> prove(
+            Collection<List<Integer>> components, Map<Integer, Integer> blockedGroups, SearchGraph.Paths paths) {
+        List<ResolveWaits> commands = new ArrayList<>();
+        long room = 4L * graph.size(); // the proofs of a component overlap, and could take quadratic time
+        for (List<Integer> overtakers : components) {
+            int next = 0;
+            do {
+                OvertakingProof proof = new OvertakingProof(waits, paths);
+                int first = next;
+                while (next < overtakers.size()
+                        && proof.add(
+                                overtakers.get(next),
+                                Objects.requireNonNull(blockedGroups.get(overtakers.get(next))))) {
+                    next++;
                 }
-            }
-            for (Queues.Queue queue : Queues.of(requests.get(node))) {
-                Integer last = lastPlaces.get(queue);
-                if (last != null) {
-                    int place = graph.addNode();
-                    graph.addEdge(place, node);
-                    if (last != Digraph.NONE) {
-                        graph.addEdge(place, last);
-                    }
-                    lastPlaces.put(queue, place);
+                room -= proof.work();
+                if (next == first) {
+                    next++; // its proof is too long, so it keeps its place
+                } else {
+                    commands.add(proof.command());
                 }
-            }
+            } while (next < overtakers.size() && room > 0);
         }
-    }
-
-    private List<Queues.Queue> against(WaitingRequest request) {
-        List<Queues.Queue> queues = new ArrayList<>();
-        request.locks().forEach(target -> queues.addAll(locks.queues().against(request.namespace(), target)));
-        return queues;
+        return commands;
     }
 
     /** This graph has the edges of requests that overtake too. So where {@link WaitSearch} can decide, it does. */

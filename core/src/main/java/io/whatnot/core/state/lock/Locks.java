@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -334,6 +335,15 @@ public final class Locks {
     /** The waits of a cycle that {@link CycleSearch} has found in an earlier state; empty if one of them has ended. */
     public List<Wait> waitsOf(ClusterCommand.ResolveWaits.Cycle cycle) {
         return DeadlockSearch.confirm(this, cycle);
+    }
+
+    /**
+     * Passes on the overtakers that {@link CycleSearch} has found in an earlier state, as far as they still may overtake.
+     *
+     * @param grant must grant the request
+     */
+    public void forEachOvertaker(ClusterCommand.ResolveWaits found, Consumer<WaitingRequest> grant) {
+        OvertakingProof.forEachProven(this, found, grant);
     }
 
     /** Whether the wait-for graph has an owner that holds and waits. Without one, it has no cycle. */

@@ -56,14 +56,8 @@ public final class WaitCycles {
                 cut(step, deadlock, cycle.size());
             }
         }
-        for (long arrival : found.overtakers()) {
-            WaitingRequest request = state.locks.waitingAt(arrival);
-            if (request != null
-                    && !request.isClaim()
-                    && !state.isRecovering()
-                    && !state.locks.isHeldAgainst(request.namespace(), request.targets(), request.owner())) {
-                Leases.grantWaiting(step, request);
-            }
+        if (!state.isRecovering()) {
+            state.locks.forEachOvertaker(found, request -> Leases.grantWaiting(step, request));
         }
         return new Result.Done(new Revision(state.revision));
     }

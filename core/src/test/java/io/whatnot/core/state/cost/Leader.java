@@ -1,6 +1,6 @@
 package io.whatnot.core.state.cost;
 
-import io.whatnot.core.model.Command;
+import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;
@@ -78,11 +78,11 @@ final class Leader {
 
     /** Returns whether it has found something. */
     boolean searchForCycles() {
-        List<Command> found = new ArrayList<>();
+        List<ClusterCommand.ResolveWaits> found = new ArrayList<>();
         longestSearch = Math.max(
                 longestSearch, StepCount.of(() -> found.addAll(CycleSearch.search(state().locks())), STEPS_MAX));
         searches += found.isEmpty() ? 0 : 1;
-        found.forEach(command -> answer(new Request(0, 0, 0, List.of(), "", command)));
+        found.forEach(command -> answer(new Request(0, 0, 0, List.of(), "", command.at(state().level()))));
         return !found.isEmpty();
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -29,6 +30,29 @@ class CycleSearchTest {
                 situation.resolve();
             }
         });
+    }
+
+    @Test
+    void aResultThatIsAppliedAfterOtherChangesLetsNobodyOvertakeWithoutReason(TestInfo test) {
+        AtomicInteger granted = new AtomicInteger();
+        Seeds.of(test).run(TestSize.of("wait.seeds", 500, 20_000), (seed, steps) -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            Situation situation = new Situation(random, steps);
+            for (int i = 0; i < 40; i++) {
+                var found = CycleSearch.search(situation.locks);
+                for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
+                    situation.step();
+                }
+                found.forEach(command -> situation.locks.forEachOvertaker(command, request -> {
+                    granted.incrementAndGet();
+                    situation.grantWaiting(request);
+                }));
+                if (found.stream().anyMatch(command -> !command.deadlocks().isEmpty())) {
+                    situation.resolve();
+                }
+            }
+        });
+        assertThat(granted).hasPositiveValue();
     }
 
     private static final class Situation extends CrowdedLocks {
@@ -99,8 +123,9 @@ class CycleSearchTest {
                 var found = all.get(0);
                 steps.add(found);
                 if (found.deadlocks().isEmpty()) {
-                    grantWaiting(Objects.requireNonNull(
-                            locks.waitingAt(found.overtakers().get(0))));
+                    int before = locks.waitingCount();
+                    locks.forEachOvertaker(found, this::grantWaiting);
+                    assertThat(locks.waitingCount()).isLessThan(before);
                     continue;
                 }
                 found.deadlocks().forEach(cycle -> {
