@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.core.model.Epochs;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.state.rules.TtlBounds;
+import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +45,24 @@ class TakeoverTest {
         assertThat(world.generation().recoveryMillis()).isZero();
         assertThat(Revision.epochOf(world.generation().firstRevision()))
                 .isEqualTo(Revision.epochOf(Epochs.clockFloor(world.timeOfDay())));
+    }
+
+    @Test
+    void withoutARecordANewClusterHasHigherTokensOnceItsClockHasPassedTheBeginningOfTheLastEpoch() {
+        long founded = Generations.atFounding(0, millisAt("14:05:00"));
+        long first = Generations.afterLoss(founded, millisAt("14:10:00"));
+        long second = Generations.afterLoss(first, millisAt("14:20:00"));
+
+        assertThat(Generations.atFounding(0, millisAt("14:05:01"))).isGreaterThan(founded);
+        assertThat(Generations.atFounding(0, millisAt("14:59:59"))).isLessThan(first);
+        assertThat(Generations.atFounding(0, millisAt("15:00:01")))
+                .isGreaterThan(first)
+                .isLessThan(second);
+        assertThat(Generations.atFounding(0, millisAt("16:00:01"))).isGreaterThan(second);
+    }
+
+    private static long millisAt(String time) {
+        return Instant.parse("2027-01-08T" + time + "Z").toEpochMilli();
     }
 
     @Test
