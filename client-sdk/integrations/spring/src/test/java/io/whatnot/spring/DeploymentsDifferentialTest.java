@@ -51,6 +51,15 @@ final class DeploymentsDifferentialTest {
     }
 
     private static final int STEPS = 1_500;
+
+    /** The steps between two deployments. The first of them may find the caches still hidden. */
+    private static final int DEPLOYMENT_STEPS = 300;
+
+    private static final int HIDDEN_STEPS = 100;
+
+    /** In the compared steps between two deployments. */
+    private static final int HITS_MIN = 10;
+
     private static final List<String> TENANTS = List.of("acme", "globex");
 
     private record Step(String name, Function<Side, Object> action) {}
@@ -73,38 +82,58 @@ final class DeploymentsDifferentialTest {
         try (Side plain = new Side(false, features);
                 Side cached = new Side(true, features)) {
             Deque<String> latest = new ArrayDeque<>();
+            long hits = 0;
             for (int i = 0; i < STEPS; i++) {
                 Store.TENANT.set(TENANTS.get(features.contains(Feature.TENANTS) ? random.nextInt(2) : 0));
+                if (i % DEPLOYMENT_STEPS == HIDDEN_STEPS) {
+                    awaitHits(cached, seed);
+                }
                 cached.chosen = random.nextInt(2);
-                Step step = i % 300 == 299 ? deployment(i, features) : stepOf(random, i, features);
+                boolean deploys = (i + 1) % DEPLOYMENT_STEPS == 0;
+                Step step = deploys ? deployment(i, features) : stepOf(random, i, features);
                 latest.add(Store.TENANT.get() + " in " + cached.chosen + ": " + step.name);
                 if (latest.size() > 30) {
                     latest.remove();
                 }
                 Supplier<String> repeat = () -> "-Dseed=" + seed + ", after\n" + String.join("\n", latest);
+                long hitsBefore = cached.hits();
                 assertThat(step.action.apply(cached)).as(repeat).isEqualTo(step.action.apply(plain));
+                if (deploys) {
+                    assertThat(hits)
+                            .as("Hibernate's hits in the steps before %d, with -Dseed=%d", i, seed)
+                            .isGreaterThanOrEqualTo(HITS_MIN);
+                    hits = 0;
+                } else {
+                    hits += cached.hits() - hitsBefore;
+                }
             }
             assertThat(cached.rows()).isEqualTo(plain.rows());
             assertThat(cached.loads).as("the loads of Spring's caches").isLessThan(plain.loads);
-            // The last deployment hides caches for a minute from when the others notice it.
-            await("hits with -Dseed=" + seed)
-                    .pollInSameThread()
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> {
-                        cached.pause();
-                        for (Step read : reads(1, features)) {
-                            var _ = read.action.apply(cached);
-                        }
-                        return cached.store().statistics().getSecondLevelCacheHitCount() > 0;
-                    });
         } finally {
             Store.TENANT.remove();
         }
     }
 
+    /** A deployment hides caches for a minute from when the other instance notices it, which takes real time. */
+    private static void awaitHits(Side cached, long seed) {
+        for (cached.chosen = 0; cached.chosen < 2; cached.chosen++) {
+            long before = cached.hits();
+            await("hits with -Dseed=" + seed)
+                    .pollInSameThread()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> {
+                        cached.pause();
+                        for (int read = 0; read < 2; read++) {
+                            var _ = cached.store().name(1);
+                        }
+                        return cached.hits() > before;
+                    });
+        }
+    }
+
     /** The instances go from the old version to the new one, and back. The last step has no deployment. */
     private static Step deployment(int step, Set<Feature> features) {
-        int number = step / 300;
+        int number = step / DEPLOYMENT_STEPS;
         Store.Version version =
                 features.contains(Feature.VERSIONS) && number < 2 ? Store.Version.NEW : Store.Version.OLD;
         String migration = features.contains(Feature.MIGRATIONS)
@@ -307,6 +336,10 @@ final class DeploymentsDifferentialTest {
 
         Store store() {
             return stores.get(chosen % stores.size());
+        }
+
+        long hits() {
+            return store().statistics().getSecondLevelCacheHitCount();
         }
 
         <T> Supplier<T> counted(Supplier<T> load) {

@@ -2,11 +2,14 @@ package io.whatnot.node.members.elastic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.testing.Seeds;
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.Membership;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,14 +24,20 @@ final class OverloadTest {
         return world;
     }
 
-    /** For each instance. */
-    private record Work(double messages, double connections, double platformCalls) {}
+    /** For each instance, and during so many elections. */
+    private record Work(double messages, double connections, double platformCalls, int elections) {
+        /** The number of elections is left to chance. Each may cost every instance a message, and every other one a connection and a call. */
+        Work besidesElections() {
+            return new Work(messages - elections, connections - elections / 2.0, platformCalls - elections / 2.0, 0);
+        }
+    }
 
     /** The leader stops, the next one crashes, and then all members stop together. */
     private static Work scaleDown(int instances, boolean hasDatabase, long answerMillis, long seed) {
         World world = with(instances, hasDatabase, seed);
         world.answerMillis = answerMillis;
         world.messages = 0;
+        world.elections = 0;
         world.platformCalls = 0;
         world.connections.clear();
 
@@ -45,19 +54,22 @@ final class OverloadTest {
         return new Work(
                 (double) world.messages / instances,
                 (double) world.connections.size() / instances,
-                (double) world.platformCalls / instances);
+                (double) world.platformCalls / instances,
+                world.elections);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void workGrowsLinearlyAndTheDataSurvives(boolean hasDatabase) {
-        Work few = scaleDown(10, hasDatabase, SLOW_MILLIS, 2);
-        Work many = scaleDown(100, hasDatabase, SLOW_MILLIS, 2);
-        Work quick = scaleDown(100, hasDatabase, 0, 2);
+    void workGrowsLinearlyAndTheDataSurvives(boolean hasDatabase, TestInfo test) {
+        Seeds.of(test).run(TestSize.of("overload.seeds", 1, 12), (seed, steps) -> {
+            Work few = scaleDown(10, hasDatabase, SLOW_MILLIS, seed);
+            Work many = scaleDown(100, hasDatabase, SLOW_MILLIS, seed).besidesElections();
+            Work quick = scaleDown(100, hasDatabase, 0, seed);
 
-        assertThat(many.messages).isLessThan(1.5 * few.messages).isLessThan(quick.messages);
-        assertThat(many.connections).as("the members of two configurations").isLessThan(14);
-        assertThat(many.platformCalls).isLessThan(1.5 * few.platformCalls);
+            assertThat(many.messages).isLessThan(1.5 * few.messages).isLessThan(quick.messages);
+            assertThat(many.connections).as("the members of two configurations").isLessThan(14);
+            assertThat(many.platformCalls).isLessThan(1.5 * few.platformCalls);
+        });
     }
 
     @ParameterizedTest

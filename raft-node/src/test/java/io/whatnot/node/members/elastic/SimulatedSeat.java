@@ -275,6 +275,7 @@ final class SimulatedSeat implements Seat {
 
     private void win() {
         term++;
+        world.elections++;
         heardAt = world.now();
         leaderIs(id);
     }

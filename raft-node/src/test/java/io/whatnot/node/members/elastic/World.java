@@ -88,6 +88,7 @@ final class World {
     long answerMillis;
 
     int platformCalls;
+    int elections;
 
     final Set<SessionKey> sessions = new HashSet<>();
 

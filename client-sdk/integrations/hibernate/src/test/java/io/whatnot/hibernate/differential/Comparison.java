@@ -9,10 +9,14 @@ import java.util.stream.Collectors;
 
 /** Runs programs with and without the cache. */
 final class Comparison implements AutoCloseable {
+    private static final String TABLE = "table ";
+
     final List<Family> families;
     final Side cached;
 
     private final Side plain;
+    private long visits;
+    private long excusedVisits;
 
     Comparison(Variant variant, Predicate<Family> chosen) {
         ClassLoader loader = variant.newLoader();
@@ -46,20 +50,35 @@ final class Comparison implements AutoCloseable {
         for (int i = 0; i < program.size(); i++) {
             List<String> without = outcome(plain, family, program.get(i), tables);
             List<String> with = outcome(cached, family, program.get(i), tables);
-            for (int line = 0; !without.equals(with); line++) {
-                if (!without.get(line).equals(with.get(line))) {
-                    // Hibernate itself fails to build some subselects. A hit needs none.
-                    if (family.loadsNeighboursEarly() && without.get(line).endsWith("throws NullPointerException")) {
-                        return Optional.empty();
-                    }
-                    if (showsFormerTarget(program.get(i), without.get(line), with.get(line))) {
-                        return Optional.empty();
-                    }
-                    return Optional.of(new Difference(program.subList(0, i + 1), without.get(line), with.get(line)));
-                }
+            visits++;
+            if (without.equals(with)) {
+                continue;
             }
+            List<Visit> sofar = program.subList(0, i + 1);
+            for (int line = 0; line < Math.min(without.size(), with.size()); line++) {
+                if (without.get(line).equals(with.get(line))
+                        || showsFormerTarget(program.get(i), without.get(line), with.get(line))) {
+                    continue;
+                }
+                // Hibernate itself fails to build some subselects. A hit needs none.
+                if (!family.loadsNeighboursEarly() || !without.get(line).endsWith("throws NullPointerException")) {
+                    return Optional.of(new Difference(sofar, without.get(line), with.get(line)));
+                }
+                if (!rows(plain, tables).equals(rows(cached, tables))) { // only one side has rolled back
+                    excusedVisits += program.size() - i;
+                    visits += program.size() - i - 1;
+                    return Optional.empty();
+                }
+                break;
+            }
+            excusedVisits++;
         }
         return Optional.empty();
+    }
+
+    /** The share of all visits that have differed for a known reason, or could not be compared after that. */
+    double excusedShare() {
+        return (double) excusedVisits / Math.max(1, visits);
     }
 
     /**
@@ -68,7 +87,8 @@ final class Comparison implements AutoCloseable {
      */
     private static boolean showsFormerTarget(Visit visit, String without, String with) {
         String absent = "(passport|supplier)=null";
-        return visit.toString().matches("(?s).*(\\.(citizen|code) = |(delete from|update) (Passport|Supplier)).*")
+        return !without.startsWith(TABLE)
+                && visit.toString().matches("(?s).*(\\.(citizen|code) = |(delete from|update) (Passport|Supplier)).*")
                 && with.split(absent, -1).length > without.split(absent, -1).length;
     }
 
@@ -76,9 +96,14 @@ final class Comparison implements AutoCloseable {
         List<String> lines = new ArrayList<>(side.run(visit));
         lines.removeIf(line ->
                 (family.loadsNeighboursEarly() || asksForAnotherSpelling(visit)) && line.startsWith(Side.AFTERWARDS));
-        tables.forEach(
-                table -> lines.add("table " + table + ": " + side.database().rowsOf(table)));
+        lines.addAll(rows(side, tables));
         return lines;
+    }
+
+    private static List<String> rows(Side side, Set<String> tables) {
+        return tables.stream()
+                .map(table -> TABLE + table + ": " + side.database().rowsOf(table))
+                .toList();
     }
 
     /** A miss of such an entity's collection loads that of the row's own spelling, which is a lazy neighbour. */

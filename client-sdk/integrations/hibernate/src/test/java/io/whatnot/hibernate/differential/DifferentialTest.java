@@ -32,6 +32,7 @@ final class DifferentialTest {
     private static final String FAMILY = System.getProperty("family", "");
 
     private static final int DIFFERENCES_MAX = 40;
+    private static final double EXCUSED_SHARE_MAX = 0.01;
     private static final int HIBERNATE =
             org.hibernate.Version.getVersionString().charAt(0) - '0';
 
@@ -66,11 +67,16 @@ final class DifferentialTest {
                 }
                 seed++;
             } while (System.nanoTime() - start < TIME.toNanos() && differences.size() < DIFFERENCES_MAX);
-            System.out.printf("%s: seeds %d to %d of %d families%n", variant, FIRST_SEED, seed - 1, families.size());
+            System.out.printf(
+                    "%s: seeds %d to %d of %d families, %.3f %% of visits excused%n",
+                    variant, FIRST_SEED, seed - 1, families.size(), 100 * comparison.excusedShare());
 
             assertThat(differences)
                     .withFailMessage(() -> String.join("\n", differences))
                     .isEmpty();
+            assertThat(comparison.excusedShare())
+                    .as("the share of visits with a difference that Hibernate causes")
+                    .isLessThan(EXCUSED_SHARE_MAX);
             assertThat(families.stream().flatMap(family -> surprises(comparison, family)))
                     .isEmpty();
         }
