@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param ballot the highest that it has agreed to
  * @param topRevision the next epoch must begin above this revision
  * @param leaveTimes null unless it is leaving, and says for how long
- * @param isStrained whether its host is short of memory or disk
+ * @param isStrained whether its host is short of memory
  * @param obstacle why it would not start a replica, unless it is leaving
  * @param session of its process; null if it has none, or does not say
  * @param roundTripMillis see {@link RoundTrips}

@@ -37,7 +37,7 @@ public final class Plan {
     private static final long SUCCESSOR_SILENT_MILLIS = 10_000;
 
     private static final long SLOW_LEARNER_MILLIS = 30_000;
-    private static final String SHORT = "it is short of memory or disk, and another instance takes its copy";
+    private static final String SHORT = "it is short of memory, and another instance takes its copy";
 
     /** A change, and its reason for the log. */
     record Step(Kind kind, MemberId member, String reason) {}
@@ -106,7 +106,7 @@ public final class Plan {
                 .map(entry -> new Step(
                         Kind.HAND_OVER,
                         entry.id(),
-                        times != null ? "this instance is leaving" : "this instance is short of memory or disk"));
+                        times != null ? "this instance is leaving" : "this instance is short of memory"));
     }
 
     /** A hand-over to the next voter in a circle that reaches the record, so that each gets its turn. */
