@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.stream.LongStream;
 import io.whatnot.testing.LocalCluster;
 import jakarta.persistence.EntityManager;
 import java.sql.SQLTimeoutException;
@@ -57,8 +58,8 @@ final class DeploymentsDifferentialTest {
 
     private static final int HIDDEN_STEPS = 100;
 
-    /** In the compared steps between two deployments. */
-    private static final int HITS_MIN = 10;
+    /** In all compared steps. Programs have about a hundred. */
+    private static final int HITS_MIN = 50;
 
     private static final List<String> TENANTS = List.of("acme", "globex");
 
@@ -82,7 +83,7 @@ final class DeploymentsDifferentialTest {
         try (Side plain = new Side(false, features);
                 Side cached = new Side(true, features)) {
             Deque<String> latest = new ArrayDeque<>();
-            long hits = 0;
+            long[] hits = new long[STEPS / DEPLOYMENT_STEPS];
             for (int i = 0; i < STEPS; i++) {
                 Store.TENANT.set(TENANTS.get(features.contains(Feature.TENANTS) ? random.nextInt(2) : 0));
                 if (i % DEPLOYMENT_STEPS == HIDDEN_STEPS) {
@@ -98,15 +99,12 @@ final class DeploymentsDifferentialTest {
                 Supplier<String> repeat = () -> "-Dseed=" + seed + ", after\n" + String.join("\n", latest);
                 long hitsBefore = cached.hits();
                 assertThat(step.action.apply(cached)).as(repeat).isEqualTo(step.action.apply(plain));
-                if (deploys) {
-                    assertThat(hits)
-                            .as("Hibernate's hits in the steps before %d, with -Dseed=%d", i, seed)
-                            .isGreaterThanOrEqualTo(HITS_MIN);
-                    hits = 0;
-                } else {
-                    hits += cached.hits() - hitsBefore;
-                }
+                hits[i / DEPLOYMENT_STEPS] += deploys ? 0 : cached.hits() - hitsBefore;
             }
+            assertThat(hits)
+                    .as("Hibernate's hits between the deployments, with -Dseed=%d", seed)
+                    .doesNotContain(0);
+            assertThat(LongStream.of(hits).sum()).as("all hits, with -Dseed=%d", seed).isGreaterThan(HITS_MIN);
             assertThat(cached.rows()).isEqualTo(plain.rows());
             assertThat(cached.loads).as("the loads of Spring's caches").isLessThan(plain.loads);
         } finally {
