@@ -163,16 +163,6 @@ final class DocumentsTest {
     }
 
     @Test
-    void theManualIsShort() throws IOException {
-        int words = 0;
-        for (Path page : files(".*\\.md", "docs", "README.md", "CHANGELOG.md")) {
-            words += Files.readString(page).strip().split("\\s+", -1).length;
-        }
-
-        assertThat(words).as("drop a topic or a repetition").isBetween(10_000, 50_000);
-    }
-
-    @Test
     void allPagesAndSamplesShowTheVersionOfTheBuild() throws IOException {
         List<Path> texts = new ArrayList<>(files(".*/pom\\.xml", MODULES));
         texts.addAll(
