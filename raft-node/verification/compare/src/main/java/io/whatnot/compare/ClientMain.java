@@ -105,6 +105,9 @@ public final class ClientMain {
                 LockLoads.separate(connect(Math.min(workers, Clients.NODES), folder)::mutex, folder, workers);
             case ELASTIC_1, ELASTIC_64 ->
                 LockLoads.separate(WhatnotClients.sharing(instance(), connections)::mutex, folder, workers);
+            case THREADS_1, THREADS_64, THREADS_256 ->
+                LockLoads.separate(blockingMutexesOfOneClient(), folder, workers);
+            case VIRTUAL_256 -> LockLoads.separateInVirtualThreads(blockingMutexesOfOneClient(), folder, workers);
             case CACHED_1 -> LockLoads.separate(whatnot(1)::cachedMutex, folder, workers);
             case OWN_PATHS -> LockLoads.ownPaths(connect(LockLoads.OWN_PATHS_CLIENTS, folder)::mutex, folder, workers);
             case OWN_PATHS_CACHED ->
@@ -136,7 +139,7 @@ public final class ClientMain {
             case READERS_10 -> mix(1 + 10, folder).writeTime();
             case READERS_50 -> mix(1 + 50, folder).writeTime();
             case UPDATE -> CacheLoads.updates(whatnot(CacheLoads.READERS + 1), folder);
-            case LOCK_TIME -> LockLoads.latency(whatnot(1)::blockingMutex, folder);
+            case LOCK_TIME -> LockLoads.latency(blockingMutexesOfOneClient(), folder);
         };
     }
 
@@ -186,6 +189,11 @@ public final class ClientMain {
             instance = ElasticInstance.join(addresses.get(0), addresses.get(1), Clients.NODES);
         }
         return instance;
+    }
+
+    private LockLoads.Mutexes blockingMutexesOfOneClient() throws Exception {
+        WhatnotClients one = whatnot(1);
+        return (client, path) -> one.blockingMutex(0, path);
     }
 
     private WhatnotClients whatnot(int count) {

@@ -57,8 +57,12 @@ enum Row {
             TABLE,
             FLOOR),
     LOCKS_256("lock and release, per second", 256, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
-    ELASTIC_1("the same in an elastic instance, with Java's default flags", 1, ELASTIC, ELASTIC_RELEASE),
-    ELASTIC_64("the same in an elastic instance, with Java's default flags", 64, ELASTIC, ELASTIC_RELEASE),
+    THREADS_1("the same with blocking calls of platform threads, in one client", 1, WHATNOT),
+    THREADS_64("the same with blocking calls of platform threads, in one client", 64, WHATNOT),
+    THREADS_256("the same with blocking calls of platform threads, in one client", 256, WHATNOT),
+    VIRTUAL_256("the same with virtual threads", 256, WHATNOT),
+    ELASTIC_1("lock and release in an elastic instance, with Java's default flags", 1, ELASTIC, ELASTIC_RELEASE),
+    ELASTIC_64("lock and release in an elastic instance, with Java's default flags", 64, ELASTIC, ELASTIC_RELEASE),
     CACHED_1("cached lock and release, per second", 1, WHATNOT),
     OWN_PATHS("locks per second on 10,000 paths, 95 % on the own paths of 4 clients", 64),
     OWN_PATHS_CACHED("the same, cached", 64, WHATNOT),
@@ -115,7 +119,7 @@ enum Row {
                 switch (this) {
                     case OWN_PATHS_CACHED, ELASTIC_64 -> 40;
                     case MIX_3_1 -> 30;
-                    case UPDATE -> 15;
+                    case UPDATE, THREADS_256, VIRTUAL_256 -> 15;
                     case HAND_OVERS, CACHEABLE, CACHEABLE_COPY, MIX_12_1, LOADS, READERS_10 -> 6;
                     default -> 0;
                 });

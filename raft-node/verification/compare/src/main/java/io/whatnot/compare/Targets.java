@@ -76,10 +76,16 @@ final class Targets {
                     ours(Row.HAND_OVERS),
                     0.5,
                     0.8),
-            of(Row.MIX_3_1, Contender.RELEASE, 5, 15),
-            of(Row.MIX_3_10, Contender.RELEASE, 5, 15),
-            of(Row.MIX_12_1, Contender.RELEASE, 5, 15),
-            of(Row.MIX_12_10, Contender.RELEASE, 5, 15),
+            likeTheRelease("locks of one platform thread", Row.THREADS_1),
+            likeTheRelease("locks of 64 platform threads", Row.THREADS_64),
+            likeTheRelease("locks of 256 platform threads", Row.THREADS_256),
+            new Target(
+                    "locks of 256 virtual threads",
+                    "platform threads",
+                    ours(Row.VIRTUAL_256),
+                    ours(Row.THREADS_256),
+                    0.9,
+                    1),
             of(Row.MIX_3_1, Contender.INFINISPAN, 0.4, 1),
             of(Row.MIX_3_10, Contender.INFINISPAN, 0.4, 1),
             of(Row.MIX_12_1, Contender.INFINISPAN, 0.8, 2),
@@ -115,6 +121,10 @@ final class Targets {
 
     private static Target of(Row row, Contender other, double limit, double aim) {
         return new Target(row.title, other.title, ours(row), new Cell(row, other), limit, aim);
+    }
+
+    private static Target likeTheRelease(String workload, Row row) {
+        return new Target(workload, "the last release", ours(row), new Cell(row, Contender.RELEASE), 0.95, 1);
     }
 
     private static Target plain(String workload, Row row, double limit, double aim) {

@@ -23,13 +23,25 @@ public final class LockLoads {
     /** Each worker has its own path. */
     public static Load separate(Mutexes kind, String folder, int workers) throws Exception {
         Mutex[] mutexes = new Mutex[workers];
+        Rate.Operation lock = onSeparatePaths(kind, folder, mutexes);
+        return rate(mutexes[0], workers, lock);
+    }
+
+    /** The same for a blocking kind of lock, with a virtual thread for each worker. */
+    public static Load separateInVirtualThreads(Mutexes kind, String folder, int workers) throws Exception {
+        return Rate.ofThreads(workers, onSeparatePaths(kind, folder, new Mutex[workers]), Thread::startVirtualThread);
+    }
+
+    /** Fills the array with a mutex for each worker. */
+    private static Rate.Operation onSeparatePaths(Mutexes kind, String folder, Mutex[] mutexes) throws Exception {
+        int workers = mutexes.length;
         Runnable[] sections = new Runnable[workers];
         Threads.forEach(workers, worker -> {
             String path = folder + "/worker" + worker;
             mutexes[worker] = kind.of(worker % Clients.NODES, path);
             sections[worker] = new CriticalSection(path, 0);
         });
-        return rate(mutexes[0], workers, worker -> mutexes[worker].withLock(worker, sections[worker]));
+        return worker -> mutexes[worker].withLock(worker, sections[worker]);
     }
 
     /** All workers want the same path. */

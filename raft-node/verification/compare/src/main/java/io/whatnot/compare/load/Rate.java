@@ -3,6 +3,7 @@ package io.whatnot.compare.load;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,13 +44,17 @@ final class Rate {
 
     /** Each worker is a thread. Its loop writes no shared memory, so it can measure operations of some nanoseconds. */
     static Load ofThreads(int workers, Operation operation) {
+        return ofThreads(workers, operation, Threads.POOL);
+    }
+
+    static Load ofThreads(int workers, Operation operation, Executor threads) {
         return length -> {
             Rate rate = new Rate(workers, operation);
             CountDownLatch ready = new CountDownLatch(workers);
             CountDownLatch go = new CountDownLatch(1);
             for (int worker = 0; worker < workers; worker++) {
                 int number = worker;
-                Threads.POOL.execute(() -> rate.loop(number, ready, go));
+                threads.execute(() -> rate.loop(number, ready, go));
             }
             ready.await();
             long start = System.nanoTime();
