@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.util.stream.LongStream;
 import io.whatnot.testing.LocalCluster;
 import jakarta.persistence.EntityManager;
 import java.sql.SQLTimeoutException;
@@ -25,6 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -104,7 +104,9 @@ final class DeploymentsDifferentialTest {
             assertThat(hits)
                     .as("Hibernate's hits between the deployments, with -Dseed=%d", seed)
                     .doesNotContain(0);
-            assertThat(LongStream.of(hits).sum()).as("all hits, with -Dseed=%d", seed).isGreaterThan(HITS_MIN);
+            assertThat(LongStream.of(hits).sum())
+                    .as("all hits, with -Dseed=%d", seed)
+                    .isGreaterThan(HITS_MIN);
             assertThat(cached.rows()).isEqualTo(plain.rows());
             assertThat(cached.loads).as("the loads of Spring's caches").isLessThan(plain.loads);
         } finally {
