@@ -30,7 +30,7 @@ import java.util.Optional;
  * @param log where it keeps its log, {@code memory} or {@code rocksdb}; empty if its version does not report it
  * @param leaderSince when it learned of the present leader, by its own clock; empty if it knows no leader, or its version
  *     does not report it
- * @param waitsFor why this instance of an elastic cluster has no cluster now, and what an operator can do; otherwise empty
+ * @param waitsFor why this instance of an elastic cluster has no cluster now, or why this node waits for its disk, and what an operator can do; otherwise empty
  */
 public record NodeStatus(
         String endpoint,

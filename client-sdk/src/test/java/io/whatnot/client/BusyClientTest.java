@@ -12,6 +12,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +79,36 @@ final class BusyClientTest {
         assertThat(underLease).isCompleted();
         assertThat(ofOwner).isCompleted();
         assertThat(releases).allSatisfy(release -> assertThat(release).isCompleted());
+    }
+
+    /** The leader also lets releases overtake. */
+    @Test
+    void aReleaseIsSentWhenTheEarlierWritesAreAnsweredAndWaitsForNoLaterOne() {
+        LeaseContext lease = shop.lease("/a").owner("ann").acquireAsync().join();
+        node.every(of(ElementCommand.Put.class), requestLost());
+        var earlier = shop.putAsync("/a", Value.of("1"), Put.with().owner("ann"));
+        var release = lease.releaseAsync();
+        var later = shop.putAsync("/b", Value.of("1"), Put.with().owner("ann"));
+        assertThat(node.calls(of(LeaseCommand.Release.class))).isEmpty();
+
+        node.calls(of(ElementCommand.Put.class)).getFirst().carryOutAndAnswer();
+
+        assertThat(earlier).isCompleted();
+        assertThat(release).isCompleted();
+        assertThat(later).isNotDone();
+    }
+
+    @Test
+    void aReleaseThatWaitsForAWriteEndsWithTheSession() {
+        LeaseContext lease = shop.lease("/a").acquireAsync().join();
+        node.every(of(ElementCommand.Put.class), requestLost());
+        var put = shop.putAsync("/a", Value.of("1"), Put.with().lease(lease));
+        var release = lease.releaseAsync();
+
+        cluster.endSession(lease.id().session());
+
+        assertThat(put).isCompletedExceptionally();
+        assertThat(release).isCompleted();
     }
 
     @Test
@@ -213,6 +244,55 @@ final class BusyClientTest {
     }
 
     @Test
+    void theWaitersForAHotLockLeaveRoomForTheSecondLockOfItsHolder() {
+        allow(100);
+        var hot = IntStream.range(0, 300)
+                .mapToObj(i -> shop.lease("/hot").owner("o" + i).acquireAsync())
+                .toList();
+
+        List<CompletableFuture<Void>> tasks = IntStream.range(0, hot.size())
+                .mapToObj(i -> hot.get(i)
+                        .thenCompose(first -> shop.lease("/second")
+                                .owner("o" + i)
+                                .acquireAsync()
+                                .thenCompose(LeaseContext::releaseAsync)
+                                .thenCompose(_ -> first.releaseAsync())))
+                .toList();
+
+        assertThat(tasks).allSatisfy(task -> assertThat(task).isCompleted());
+    }
+
+    @Test
+    void leasesCanFillTheWholeSession() {
+        allow(200);
+
+        assertThat(ask(200)).allSatisfy(request -> assertThat(request).isCompleted());
+    }
+
+    @Test
+    void aRequestThatDoesNotWaitFailsSoonInASessionThatReleasesNothing() {
+        allow(1);
+        ask(1);
+        var request = shop.lease("/b").waitTimeout(Duration.ZERO).acquireAsync();
+
+        cluster.clock.passMillis(1_200);
+
+        assertLacksCapacity(request, "does not wait");
+    }
+
+    @Test
+    void aRequestAboveTheLimitIsRefusedAtOnceAndHoldsUpNoOther() {
+        allow(2);
+        ask(1);
+
+        var tooLarge = shop.leaseAll(Target.element("/a"), Target.element("/b"), Target.element("/c"))
+                .acquireAsync();
+
+        assertThat(tooLarge.exceptionNow()).hasMessageContaining("RESOURCE_EXHAUSTED");
+        assertThat(shop.lease("/d").acquireAsync()).isCompleted();
+    }
+
+    @Test
     void waitingRequestsMoveToTheNextSession() {
         allow(2);
         var requests = ask(5);
@@ -247,7 +327,7 @@ final class BusyClientTest {
         }
 
         assertThat(requests).noneMatch(CompletableFuture::isDone);
-        assertThat(cluster.state().locks().waiting()).hasSize(500);
+        assertThat(cluster.state().locks().waiting()).as("all but the share of holders").hasSize(495);
     }
 
     // ---- a loss of memory

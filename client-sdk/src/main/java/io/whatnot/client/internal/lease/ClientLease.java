@@ -324,11 +324,11 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     }
 
     private void sendRelease(Runnable done) {
-        keeper.sessions().sendRelease(session, owner, sequence(), CallHandler.whenDone(() -> {
+        keeper.sessions().sendRelease(session, owner, sequence(), () -> {
             session.buried(sequence());
             keeper.capacity().free(targets().size());
             done.run();
-        }));
+        });
     }
 
     @Override

@@ -258,7 +258,10 @@ final class LeaseTicket implements CommandCall.Tracker {
                 queued();
             case Result.Granted grant
             when grant.id().equals(new LeaseId(session.id(), call().sequence())) -> {
-                share = Share.NONE; // the lease has it now
+                if (share == Share.RESERVED) {
+                    share = Share.NONE; // the lease has it now
+                    keeper.capacity().settled();
+                }
                 done();
                 ClientLease lease = acquire.isClaim()
                         ? new ClientClaim(keeper, session, acquire, owner, grant)
@@ -397,6 +400,7 @@ final class LeaseTicket implements CommandCall.Tracker {
         Share before = share;
         share = Share.NONE;
         if (before == Share.RESERVED) {
+            keeper.capacity().settled();
             keeper.capacity().free(size());
         } else if (before == Share.AWAITED) {
             timer.stop();

@@ -18,11 +18,13 @@ import java.util.stream.Stream;
  * more threads than that should slow down instead of failing. So each request reserves its targets before it is first
  * sent. They are freed when the cluster has refused the request, or has confirmed its cancel or its release.
  *
- * <p>Owners that already hold a lease go first, because they free capacity when they finish. The cluster can't see this
- * queue, so the class itself ends the waits that are hopeless:
+ * <p>Owners that already hold a lease go first, because they free capacity when they finish. Other requests leave them the
+ * last hundredth, unless no request is under way. Otherwise the waiters for a hot lock would keep its holder from taking a
+ * second one. The cluster can't see this queue, so the class itself ends the waits that are hopeless:
  *
  * <ul>
- *   <li>If nothing is freed for a second, the waiting holders may be in a deadlock, and the youngest of their requests fails.
+ *   <li>If nothing is freed for a second, the requests that should not wait fail. The waiting holders may be in a deadlock,
+ *       so the youngest of their requests fails too.
  *   <li>If nothing is freed for a request timeout, the program has probably leaked its leases, and all requests fail.
  * </ul>
  */
@@ -43,6 +45,9 @@ final class SessionCapacity {
 
     private int reserved;
 
+    /** How many requests have reserved their targets, and are neither granted nor over. */
+    private int underWay;
+
     /** Since when requests wait, and nothing was freed although the cluster works. */
     private long stalledSinceNanos;
 
@@ -60,18 +65,32 @@ final class SessionCapacity {
 
     /** Reserves the targets of a request, or queues it and returns false. */
     boolean reserve(LeaseTicket request) {
+        OwnerState owner = cached.owners.find(request.owner());
+        boolean ofHolder = owner != null && owner.isHolding();
+        boolean isFirst = ofHolder ? ofHolders.isEmpty() : !hasWaiters();
         // The copy of a cached lease must not wait: it keeps its use open, and the cluster needs it to find deadlocks.
-        if (request.request().copyOf() != 0 || (!hasWaiters() && fits(request))) {
-            reserved += request.size();
+        if (request.request().copyOf() != 0 || canNeverFit(request) || (isFirst && fits(request, ofHolder))) {
+            take(request);
             return true;
         }
         if (!hasWaiters()) {
             restartStall();
         }
-        OwnerState owner = cached.owners.find(request.owner());
-        (owner != null && owner.isHolding() ? ofHolders : ofOthers).add(request);
+        (ofHolder ? ofHolders : ofOthers).add(request);
         checkSoon();
         return false;
+    }
+
+    private void take(LeaseTicket request) {
+        reserved += request.size();
+        underWay++;
+    }
+
+    /** A request that has reserved its targets is granted, and its lease has them now; or it is over. */
+    void settled() {
+        if (--underWay == 0 && hasWaiters()) {
+            checkSoon();
+        }
     }
 
     /** Takes a request out of the queue. */
@@ -104,12 +123,17 @@ final class SessionCapacity {
         return !ofHolders.isEmpty() || !ofOthers.isEmpty();
     }
 
-    /** The cluster decides about a request that does not even fit into an empty session. */
-    private boolean fits(LeaseTicket request) {
+    /** The cluster refuses such a request. */
+    private boolean canNeverFit(LeaseTicket request) {
+        return request.size() > sessions.sender().ownedMax();
+    }
+
+    private boolean fits(LeaseTicket request, boolean ofHolder) {
         ClientSession session = sessions.current();
         int endings = session == null ? 0 : session.endingsKept();
-        return reserved == 0
-                || reserved + endings + request.size() <= sessions.sender().ownedMax();
+        int limit = sessions.sender().ownedMax();
+        int leftForHolders = ofHolder || underWay == 0 ? 0 : limit / 100;
+        return reserved == 0 || reserved + endings + request.size() <= limit - leftForHolders;
     }
 
     /** Checks after the current change, which may be in the middle of ending the session. */
@@ -127,14 +151,14 @@ final class SessionCapacity {
     private void check() {
         while (hasWaiters()) {
             LeaseTicket first = ofHolders.isEmpty() ? ofOthers.getFirst() : ofHolders.getFirst();
-            if (!fits(first)) {
+            if (!fits(first, !ofHolders.isEmpty()) && !canNeverFit(first)) {
                 nextCheck.startIfStopped(CHECK_MILLIS);
                 cached.idle.makeRoom();
                 endHopelessWaits();
                 return;
             }
             remove(first);
-            reserved += first.size();
+            take(first);
             first.capacityReserved();
         }
     }
@@ -146,9 +170,16 @@ final class SessionCapacity {
         } else if (hasPassed(context.requestMillis(), stalledSinceNanos)) {
             String why = "None was released for " + ReadableDuration.ofMillis(context.requestMillis());
             Stream.concat(ofHolders.stream(), ofOthers.stream()).toList().forEach(each -> each.lacksCapacity(why));
-        } else if (!ofHolders.isEmpty() && hasPassed(DEADLOCK_MILLIS, deadlockedSinceNanos)) {
+        } else if (hasPassed(DEADLOCK_MILLIS, deadlockedSinceNanos)) {
             deadlockedSinceNanos = context.nanoTime();
-            ofHolders.getLast().lacksCapacity("Its owner holds some of them, so a longer wait could be a deadlock");
+            Stream.concat(ofHolders.stream(), ofOthers.stream())
+                    .filter(each -> each.request().waitMillis() == 0)
+                    .toList()
+                    .forEach(each ->
+                            each.lacksCapacity("None was released for a second, and the request does not wait"));
+            if (!ofHolders.isEmpty()) {
+                ofHolders.getLast().lacksCapacity("Its owner holds some of them, so a longer wait could be a deadlock");
+            }
         }
     }
 

@@ -59,13 +59,12 @@ public final class CommandCall extends PendingCall {
     CommandCall(
             SessionKeeper keeper,
             ClientSession session,
-            Priority priority,
             String owner,
             Command command,
             Binding binding,
             Deadlines deadlines,
             CallHandler handler) {
-        super(priority, deadlines, handler);
+        super(priorityOf(command), deadlines, handler);
         this.keeper = keeper;
         this.session = session;
         this.owner = owner;
@@ -73,7 +72,7 @@ public final class CommandCall extends PendingCall {
         this.binding = binding;
     }
 
-    static Priority priorityOf(Command command) {
+    private static Priority priorityOf(Command command) {
         return switch (command) {
             case SessionCommand _ -> Priority.URGENT;
             case LeaseCommand.Release _, LeaseCommand.Cancel _, LeaseCommand.Renew _ -> Priority.UPKEEP;
@@ -83,8 +82,7 @@ public final class CommandCall extends PendingCall {
 
     /** Returns a call that sends this command again, with the same number. */
     CommandCall again(Deadlines next) {
-        CommandCall again =
-                new CommandCall(keeper, session, priorityOf(command), owner, command, Binding.FAILS, next, handler);
+        CommandCall again = new CommandCall(keeper, session, owner, command, Binding.FAILS, next, handler);
         again.sequence = sequence;
         return again;
     }

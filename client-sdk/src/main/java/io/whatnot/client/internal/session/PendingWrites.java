@@ -2,38 +2,77 @@ package io.whatnot.client.internal.session;
 
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.core.model.LeaseId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Counts the unanswered commands of each owner, and those that name each lease. A release must not overtake them,
- * because they rely on its lease. Guarded by the client lock.
+ * The unanswered writes of each owner, and those that name each lease. They rely on a lease, and both the client and the
+ * leader let releases overtake. So a release is sent only after the earlier ones have ended. Guarded by the client lock.
  */
 final class PendingWrites {
-    private final Map<String, Integer> byOwner = new HashMap<>();
-    private final Map<LeaseId, Integer> byLease = new HashMap<>();
+    /** The writes and waiting releases of each owner and each lease, oldest first. The first is an unanswered write. */
+    private final Map<Object, Deque<Entry>> queues = new HashMap<>();
 
-    void add(String owner, List<LeaseId> leases) {
-        count(owner, leases, 1);
-    }
+    private sealed interface Entry {}
 
-    void remove(String owner, List<LeaseId> leases) {
-        count(owner, leases, -1);
-    }
+    private record Release(Runnable send) implements Entry {}
 
-    boolean mayRelyOn(LeaseId lease, String owner) {
-        return byLease.containsKey(lease) || byOwner.containsKey(owner);
-    }
+    final class Write implements Entry {
+        private final List<Object> keys;
+        private boolean hasEnded;
 
-    private void count(String owner, List<LeaseId> leases, int change) {
-        if (!owner.equals(Owners.FRESH)) {
-            count(byOwner, owner, change);
+        private Write(List<Object> keys) {
+            this.keys = keys;
         }
-        leases.forEach(lease -> count(byLease, lease, change));
+
+        /** It is answered, or has failed. */
+        void ended() {
+            hasEnded = true;
+            keys.forEach(PendingWrites.this::advance);
+        }
     }
 
-    private static <K> void count(Map<K, Integer> counts, K key, int change) {
-        counts.merge(key, change, (before, more) -> before + more == 0 ? null : before + more);
+    Write add(String owner, List<LeaseId> leases) {
+        List<Object> keys = new ArrayList<>(leases);
+        if (!owner.equals(Owners.FRESH)) {
+            keys.add(owner);
+        }
+        Write write = new Write(keys);
+        keys.forEach(
+                key -> queues.computeIfAbsent(key, _ -> new ArrayDeque<>(2)).add(write));
+        return write;
+    }
+
+    /** Runs {@code send} when the present writes that may rely on this lease have ended; at once if there are none. */
+    void afterThoseOf(LeaseId lease, String owner, Runnable send) {
+        after(owner, () -> after(lease, send));
+    }
+
+    private void after(Object key, Runnable send) {
+        Deque<Entry> queue = queues.get(key);
+        if (queue == null) {
+            send.run();
+        } else {
+            queue.add(new Release(send));
+        }
+    }
+
+    private void advance(Object key) {
+        for (Deque<Entry> queue = queues.get(key); queue != null; queue = queues.get(key)) {
+            if (queue.element() instanceof Write write && !write.hasEnded) {
+                return;
+            }
+            Entry first = queue.remove();
+            if (queue.isEmpty()) {
+                queues.remove(key);
+            }
+            if (first instanceof Release(Runnable send)) {
+                send.run();
+            }
+        }
     }
 }

@@ -23,6 +23,8 @@ final class RepeatedCommand implements CallHandler {
 
     /** Null while no attempt is under way. */
     private Uses.@Nullable Attempt attempt;
+
+    private PendingWrites.@Nullable Write write;
     /** Null until the first refusal. */
     private @Nullable Repeats repeats;
 
@@ -55,7 +57,7 @@ final class RepeatedCommand implements CallHandler {
             return;
         }
         attempt = next;
-        keeper.writes.add(next.owner(), leases.ids());
+        write = keeper.writes.add(next.owner(), leases.ids());
         if (leases.ids().isEmpty()) {
             keeper.send(next.owner(), next.command(), deadlines, this);
         } else {
@@ -103,8 +105,10 @@ final class RepeatedCommand implements CallHandler {
     private Uses.@Nullable Attempt takeAttempt() {
         Uses.Attempt ended = attempt;
         attempt = null;
-        if (ended != null) {
-            keeper.writes.remove(ended.owner(), leases.ids());
+        PendingWrites.Write pending = write;
+        write = null;
+        if (pending != null) {
+            pending.ended();
         }
         return ended;
     }

@@ -13,7 +13,6 @@ import io.whatnot.client.internal.connection.CallHandler.Answered;
 import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.connection.PendingCall;
-import io.whatnot.client.internal.connection.PendingCall.Priority;
 import io.whatnot.client.internal.connection.PendingCall.Reaction;
 import io.whatnot.client.internal.connection.RequestSender;
 import io.whatnot.client.internal.session.ClientSession.State;
@@ -238,14 +237,17 @@ public final class SessionKeeper {
     }
 
     /**
-     * Releases a lease of this session. The release overtakes other commands, unless some may rely on the lease. It has no
-     * deadline, because an unused lease must not keep blocking others, and fails only with its session.
+     * Releases a lease of this session, after the writes that may rely on it. The release overtakes other commands. It has no
+     * deadline, because an unused lease must not keep blocking others, and ends only with its session.
      */
-    public void sendRelease(ClientSession session, String owner, long sequence, CallHandler handler) {
-        Command release = new LeaseCommand.Release(sequence);
-        LeaseId lease = new LeaseId(session.id(), sequence);
-        Priority priority = writes.mayRelyOn(lease, owner) ? Priority.NORMAL : CommandCall.priorityOf(release);
-        submit(new CommandCall(this, session, priority, owner, release, Binding.FAILS, Deadlines.NONE, handler));
+    public void sendRelease(ClientSession session, String owner, long sequence, Runnable done) {
+        writes.afterThoseOf(new LeaseId(session.id(), sequence), owner, () -> {
+            if (session.isLive()) {
+                sendIn(session, owner, new LeaseCommand.Release(sequence), Deadlines.NONE, CallHandler.whenDone(done));
+            } else {
+                done.run();
+            }
+        });
     }
 
     /** Sends an answered command again under its number, to learn what has become of it. */
@@ -269,8 +271,7 @@ public final class SessionKeeper {
             Binding binding,
             Deadlines deadlines,
             CallHandler handler) {
-        Priority priority = CommandCall.priorityOf(command);
-        return submit(new CommandCall(this, session, priority, owner, command, binding, deadlines, handler));
+        return submit(new CommandCall(this, session, owner, command, binding, deadlines, handler));
     }
 
     private CommandCall submit(CommandCall call) {

@@ -51,8 +51,11 @@ final class TimeChecker implements Commit.Checker {
     }
 
     private void check(Sample sample, Map.@Nullable Entry<Long, Long> entry) {
+        if (entry == null) {
+            return;
+        }
         violations.require(
-                entry == null || entry.getValue() <= latestMillis(sample, entry.getKey()),
+                entry.getValue() <= latestMillis(sample, entry.getKey()),
                 "I11 the time in an answer had not passed when the call was sent",
                 () -> "%s got the time %d for a call of %.1f ms, but the entry of %.1f ms has the time %d"
                         .formatted(
