@@ -65,7 +65,7 @@ final class NodeView implements KeyService.Node {
                 .setCluster(cluster)
                 .setClusterId(ClusterId.text(log.clusterId()))
                 .setLeader(leader)
-                .setWaitsFor(log.waitsFor())
+                .setWaitsFor(leader.getWarning().isEmpty() ? log.waitsFor() : leader.getWarning())
                 .setRole(leader.getHere() ? "leader" : leader.getEndpoint().isEmpty() ? "no leader known" : "follower")
                 .setTerm(leadership.term())
                 .setTime(timeMillis())

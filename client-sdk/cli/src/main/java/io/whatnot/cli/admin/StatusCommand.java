@@ -40,6 +40,7 @@ public final class StatusCommand extends ConnectedCommand {
             print(nodes, out);
             clusterIdWarning(nodes).ifPresent(out::println);
             snapshotWarnings(nodes).forEach(out::println);
+            impairedFollowers(nodes).forEach(out::println);
             trouble.ifPresent(out::println);
         }
         return trouble.isEmpty() ? 0 : 1;
@@ -65,7 +66,16 @@ public final class StatusCommand extends ConnectedCommand {
                         + " end the wait with: whatnot admin end-recovery --accept-overlapping-locks");
     }
 
-    /** What the instances of an elastic cluster wait for, in their own words, each reason once. */
+    /** Without a leader, {@link #trouble} has these. */
+    static List<String> impairedFollowers(List<NodeStatus> nodes) {
+        return leader(nodes).stream()
+                .flatMap(leader -> nodes.stream()
+                        .filter(node -> !node.equals(leader) && !node.waitsFor().isEmpty()))
+                .map(node -> node.endpoint() + ": " + node.waitsFor())
+                .toList();
+    }
+
+    /** What the nodes wait for, in their own words, each reason once. */
     private static Optional<String> waits(List<NodeStatus> nodes) {
         Map<String, String> byReason = nodes.stream()
                 .filter(node -> !node.waitsFor().isEmpty())

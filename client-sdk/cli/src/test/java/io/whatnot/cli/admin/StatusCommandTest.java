@@ -175,6 +175,16 @@ final class StatusCommandTest {
                 "");
     }
 
+    @Test
+    void aFollowerThatWaitsForItsDiskIsNamed() {
+        List<NodeStatus> nodes = List.of(
+                waiting("n1", "leader", Optional.of("n1:1"), ""),
+                waiting("n2", "follower", Optional.of("n1:1"), "it can't write"));
+
+        assertThat(StatusCommand.impairedFollowers(nodes)).containsExactly("n2:1: it can't write");
+        assertThat(StatusCommand.trouble(nodes)).isEmpty();
+    }
+
     private static NodeStatus waiting(String name, String waitsFor) {
         return waiting(name, "client", Optional.empty(), waitsFor);
     }

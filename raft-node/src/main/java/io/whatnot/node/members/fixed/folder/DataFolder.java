@@ -137,8 +137,9 @@ public final class DataFolder implements ReplicaStore {
         boolean counted = false;
         try {
             if (!metadata.change(old -> options.join() ? old.started().joining() : old.started())) {
-                throw new IOException("the Raft metadata can't be written to " + folder
-                        + ". Make it writable, or free disk space, or set data to another folder");
+                throw new IOException(
+                        "the Raft metadata can't be written to " + folder
+                                + " (the log has the cause). Make it writable, or free disk space, or set data to another folder");
             }
             if (disk != null) {
                 whole |= !known.voter() && !forced;

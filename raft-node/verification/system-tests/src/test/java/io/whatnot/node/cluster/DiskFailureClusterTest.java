@@ -113,6 +113,8 @@ final class DiskFailureClusterTest {
                                                 "free disk space")
                                         .doesNotContain(folder.toString())));
                 assertThat(after.health().isHealthy()).isTrue();
+                assertThat(cluster.status(leader).orElseThrow().getWaitsFor())
+                        .contains("can't write its Raft metadata");
 
                 Files.delete(inTheWay);
                 cluster.awaitCaughtUp(leader, next);
