@@ -1,6 +1,5 @@
 package io.whatnot.client;
 
-import static io.whatnot.client.FakeCall.of;
 import static io.whatnot.client.FakeCall.requestLost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,7 +33,7 @@ final class BusyClientTest {
 
     /** Fills the connection with puts that the node does not answer yet, and queues more behind them. */
     private List<CompletableFuture<Result.Written>> queuePuts() {
-        node.every(of(ElementCommand.Put.class), requestLost());
+        node.every(FakeCall.of(ElementCommand.Put.class), requestLost());
         return IntStream.range(0, 1_000)
                 .mapToObj(i -> shop.putAsync("/log/" + i, Value.of("x"), Put.with()))
                 .toList();
@@ -42,7 +41,7 @@ final class BusyClientTest {
 
     private void answerPuts() {
         node.asUsual();
-        node.calls(of(ElementCommand.Put.class)).forEach(FakeCall::carryOutAndAnswer);
+        node.calls(FakeCall.of(ElementCommand.Put.class)).forEach(FakeCall::carryOutAndAnswer);
     }
 
     @Test
@@ -85,13 +84,13 @@ final class BusyClientTest {
     @Test
     void aReleaseIsSentWhenTheEarlierWritesAreAnsweredAndWaitsForNoLaterOne() {
         LeaseContext lease = shop.lease("/a").owner("ann").acquireAsync().join();
-        node.every(of(ElementCommand.Put.class), requestLost());
+        node.every(FakeCall.of(ElementCommand.Put.class), requestLost());
         var earlier = shop.putAsync("/a", Value.of("1"), Put.with().owner("ann"));
         var release = lease.releaseAsync();
         var later = shop.putAsync("/b", Value.of("1"), Put.with().owner("ann"));
-        assertThat(node.calls(of(LeaseCommand.Release.class))).isEmpty();
+        assertThat(node.calls(FakeCall.of(LeaseCommand.Release.class))).isEmpty();
 
-        node.calls(of(ElementCommand.Put.class)).getFirst().carryOutAndAnswer();
+        node.calls(FakeCall.of(ElementCommand.Put.class)).getFirst().carryOutAndAnswer();
 
         assertThat(earlier).isCompleted();
         assertThat(release).isCompleted();
@@ -101,7 +100,7 @@ final class BusyClientTest {
     @Test
     void aReleaseThatWaitsForAWriteEndsWithTheSession() {
         LeaseContext lease = shop.lease("/a").acquireAsync().join();
-        node.every(of(ElementCommand.Put.class), requestLost());
+        node.every(FakeCall.of(ElementCommand.Put.class), requestLost());
         var put = shop.putAsync("/a", Value.of("1"), Put.with().lease(lease));
         var release = lease.releaseAsync();
 
@@ -116,7 +115,7 @@ final class BusyClientTest {
         List<LeaseContext> leases = IntStream.range(0, 10_000)
                 .mapToObj(i -> shop.lease("/" + i).acquireAsync().join())
                 .toList();
-        node.next(of(ElementCommand.Put.class), call -> call.refuse(ErrorCode.RATE_LIMITED, 100));
+        node.next(FakeCall.of(ElementCommand.Put.class), call -> call.refuse(ErrorCode.RATE_LIMITED, 100));
         var oldest = shop.putAsync("/log", Value.of("x"), Put.with());
 
         leases.forEach(LeaseContext::releaseAsync);
@@ -130,7 +129,7 @@ final class BusyClientTest {
     void aRequestThatTimesOutInTheQueueBlamesTheQueue() {
         var puts = queuePuts();
         for (int i = 0; i < 12; i++) {
-            node.calls(of(ElementCommand.Put.class)).get(i).carryOutAndAnswer();
+            node.calls(FakeCall.of(ElementCommand.Put.class)).get(i).carryOutAndAnswer();
             cluster.clock.passMillis(500);
         }
 
@@ -167,8 +166,8 @@ final class BusyClientTest {
 
         assertThat(requests.get(3)).isCompleted();
         assertThat(requests.get(4)).isNotDone();
-        assertThat(node.calls(of(LeaseCommand.Acquire.class))).hasSize(3);
-        assertThat(node.calls(of(LeaseCommand.Cancel.class))).isEmpty();
+        assertThat(node.calls(FakeCall.of(LeaseCommand.Acquire.class))).hasSize(3);
+        assertThat(node.calls(FakeCall.of(LeaseCommand.Cancel.class))).isEmpty();
     }
 
     @Test
@@ -316,7 +315,7 @@ final class BusyClientTest {
         cluster.clock.passMillis(200);
         assertThat(timedOut).allMatch(request -> request.exceptionNow() instanceof LockTimeoutException);
         List<FakeCall> inFlight = new ArrayList<>();
-        node.every(of(LeaseCommand.Acquire.class), inFlight::add);
+        node.every(FakeCall.of(LeaseCommand.Acquire.class), inFlight::add);
 
         var requests = ask(500);
         for (int millis = 0; millis < 2_000; millis++) {
@@ -327,7 +326,9 @@ final class BusyClientTest {
         }
 
         assertThat(requests).noneMatch(CompletableFuture::isDone);
-        assertThat(cluster.state().locks().waiting()).as("all but the share of holders").hasSize(495);
+        assertThat(cluster.state().locks().waiting())
+                .as("all but the share of holders")
+                .hasSize(495);
     }
 
     // ---- a loss of memory
@@ -343,7 +344,7 @@ final class BusyClientTest {
         node.comesBack();
         cluster.clock.passMillis(3_000);
 
-        assertThat(node.calls(of(SessionCommand.Reclaim.class))).hasSize(1);
+        assertThat(node.calls(FakeCall.of(SessionCommand.Reclaim.class))).hasSize(1);
         assertThat(cluster.lease(lease.id())).isNotNull();
         requests.forEach(request -> request.thenAccept(LeaseContext::releaseAsync));
         cluster.clock.passMillis(12_000);

@@ -17,7 +17,7 @@ final class PendingWrites {
     /** The writes and waiting releases of each owner and each lease, oldest first. The first is an unanswered write. */
     private final Map<Object, Deque<Entry>> queues = new HashMap<>();
 
-    private sealed interface Entry {}
+    sealed interface Entry {}
 
     private record Release(Runnable send) implements Entry {}
 

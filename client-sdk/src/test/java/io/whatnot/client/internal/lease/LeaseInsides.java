@@ -58,9 +58,11 @@ public final class LeaseInsides {
         if (keeper.cached().running != 0) {
             left.add("running uses=" + keeper.cached().running);
         }
-        int reserved = FieldSupport.extraction().fieldValue("capacity.reserved", Integer.class, keeper);
-        if (reserved != 0) {
-            left.add("reserved targets=" + reserved);
+        for (String counter : List.of("capacity.reserved", "capacity.underWay")) {
+            int value = FieldSupport.extraction().fieldValue(counter, Integer.class, keeper);
+            if (value != 0) {
+                left.add(counter + "=" + value);
+            }
         }
         return left;
     }

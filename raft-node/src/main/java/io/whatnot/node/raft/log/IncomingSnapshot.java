@@ -68,8 +68,8 @@ final class IncomingSnapshot extends SnapshotCopier {
             LOG.warn(
                     "The snapshot of {} could not be fetched, and will be sent again: {}",
                     leader,
-                    e.getCause().toString());
-            fail(RaftError.EAGAIN, e.getCause().toString()); // EIO would stop the node
+                    String.valueOf(e.getCause()));
+            fail(RaftError.EAGAIN, String.valueOf(e.getCause())); // EIO would stop the node
         }
     }
 

@@ -24,7 +24,7 @@ public final class MetadataWriter implements MetadataStorage.Writes {
 
     /** Hears of a write that waits. It is called on the writing thread, which may hold JRaft's lock. */
     public interface Listener {
-        /** @param warning for operators and clients, so without paths; empty when the write has succeeded */
+        /** Gets a text for operators and clients, so without paths, and an empty one when the write has succeeded. */
         void warn(String warning);
 
         /** The cause is this node's disk, so other nodes may be better off. Called once for a write. */

@@ -34,11 +34,19 @@ final class BusyApplicationClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(4);
 
     @TempDir
+    @SuppressWarnings("NullAway.Init")
     private Path folder;
 
+    @SuppressWarnings("NullAway.Init")
     private ProcessCluster cluster;
+
+    @SuppressWarnings("NullAway.Init")
     private NamespaceManager client;
+
+    @SuppressWarnings("NullAway.Init")
     private Namespace shop;
+
+    @SuppressWarnings("NullAway.Init")
     private LeaseContext lease;
 
     @BeforeEach
