@@ -98,6 +98,22 @@ final class BusyClientTest {
     }
 
     @Test
+    void aWriteThatNamesAReleasedLeaseFailsAlthoughTheReleaseStillWaits() {
+        LeaseContext lease = shop.lease("/a").acquireAsync().join();
+        node.every(FakeCall.of(ElementCommand.Put.class), requestLost());
+        var earlier = shop.putAsync("/a", Value.of("earlier"), Put.with().lease(lease));
+        var release = lease.releaseAsync();
+        node.asUsual();
+
+        var later = shop.putAsync("/a", Value.of("later"), Put.with().lease(lease.id()));
+        node.calls(FakeCall.of(ElementCommand.Put.class)).getFirst().carryOutAndAnswer();
+
+        assertThat(earlier).isCompleted();
+        assertThat(release).isCompleted();
+        assertThat(later.exceptionNow()).hasMessageContaining("STALE_TOKEN");
+    }
+
+    @Test
     void aReleaseThatWaitsForAWriteEndsWithTheSession() {
         LeaseContext lease = shop.lease("/a").acquireAsync().join();
         node.every(FakeCall.of(ElementCommand.Put.class), requestLost());

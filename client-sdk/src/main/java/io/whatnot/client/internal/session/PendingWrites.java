@@ -17,6 +17,9 @@ final class PendingWrites {
     /** The writes and waiting releases of each owner and each lease, oldest first. The first is an unanswered write. */
     private final Map<Object, Deque<Entry>> queues = new HashMap<>();
 
+    /** For each release that waits, the later writes that name its lease. */
+    private final Map<LeaseId, List<Runnable>> behindReleases = new HashMap<>();
+
     sealed interface Entry {}
 
     private record Release(Runnable send) implements Entry {}
@@ -49,7 +52,27 @@ final class PendingWrites {
 
     /** Runs {@code send} when the present writes that may rely on this lease have ended; at once if there are none. */
     void afterThoseOf(LeaseId lease, String owner, Runnable send) {
-        after(owner, () -> after(lease, send));
+        List<Runnable> later = new ArrayList<>();
+        behindReleases.put(lease, later);
+        after(
+                owner,
+                () -> after(lease, () -> {
+                    behindReleases.remove(lease);
+                    send.run();
+                    later.forEach(Runnable::run);
+                }));
+    }
+
+    /** If the release of one of these leases waits, returns true, and runs {@code send} after it. Such a write must fail. */
+    boolean putBehindRelease(List<LeaseId> leases, Runnable send) {
+        for (LeaseId lease : leases) {
+            List<Runnable> later = behindReleases.get(lease);
+            if (later != null) {
+                later.add(send);
+                return true;
+            }
+        }
+        return false;
     }
 
     private void after(Object key, Runnable send) {

@@ -47,6 +47,9 @@ final class RepeatedCommand implements CallHandler {
 
     /** Sends the command; if it names leases, only in their session. */
     void send() {
+        if (keeper.writes.putBehindRelease(leases.ids(), this::send)) {
+            return;
+        }
         ClientSession session = keeper.current();
         Uses.Attempt next;
         try {

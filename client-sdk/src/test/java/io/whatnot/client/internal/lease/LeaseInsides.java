@@ -20,6 +20,7 @@ public final class LeaseInsides {
             "capacity.ofHolders",
             "capacity.ofOthers",
             "sessions.writes.queues",
+            "sessions.writes.behindReleases",
             "sessions.paused",
             "cached.lines",
             "cached.leases",
