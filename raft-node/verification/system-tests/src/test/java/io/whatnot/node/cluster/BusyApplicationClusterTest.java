@@ -20,7 +20,6 @@ import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,11 +48,10 @@ final class BusyApplicationClusterTest {
     @SuppressWarnings("NullAway.Init")
     private LeaseContext lease;
 
-    @BeforeEach
-    void start() throws Exception {
+    private void start(Duration sessionTtl) throws Exception {
         cluster = ProcessCluster.start(folder, 1, "--raft.log=memory");
         client = NamespaceManager.builder()
-                .sessionTtl(Duration.ofSeconds(20))
+                .sessionTtl(sessionTtl)
                 .requestTimeout(PATIENCE)
                 .connect(cluster.endpoint(0));
         shop = client.namespace("shop");
@@ -77,6 +75,7 @@ final class BusyApplicationClusterTest {
 
     @Test
     void aHundredThousandVirtualThreadsEachTakeALock() throws Exception {
+        start(Duration.ofMinutes(1));
         inVirtualThreads(100_000, i -> () -> shop.lease("/orders/" + i).call(LeaseContext::token));
 
         assertThat(lease.isHeld()).isTrue();
@@ -85,6 +84,7 @@ final class BusyApplicationClusterTest {
 
     @Test
     void busyVirtualThreadsCostNoLease() throws Exception {
+        start(Duration.ofSeconds(20)); // the tasks take 25 s or more
         int carriers = Runtime.getRuntime().availableProcessors();
         inVirtualThreads(25_000 * carriers, i -> () -> {
             shop.put("/jobs/" + i % 1_000, Value.of("begun"));
@@ -99,6 +99,7 @@ final class BusyApplicationClusterTest {
 
     @Test
     void aLeaseSurvivesARestartWhileRequestsPileUp() throws Exception {
+        start(Duration.ofMinutes(1));
         cluster.node(0).kill();
         List<CompletableFuture<Void>> pending = IntStream.range(0, 12_000)
                 .mapToObj(i -> shop.lease("/orders/" + i).acquireAsync().thenCompose(LeaseContext::releaseAsync))

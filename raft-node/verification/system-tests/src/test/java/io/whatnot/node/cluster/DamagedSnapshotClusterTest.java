@@ -71,7 +71,7 @@ final class DamagedSnapshotClusterTest {
                         .contains("is damaged and was not used (its image is damaged or can't be read: the"
                                 + " image is damaged: its checksum is ");
             } else {
-                MoreFiles.deleteRecursively(cluster.data(behind).resolve("raft-log"), ALLOW_INSECURE);
+                removeLog(behind);
                 cluster.logOnDisk(false);
                 PrintStream original = System.err;
                 ByteArrayOutputStream log = new ByteArrayOutputStream();
@@ -95,10 +95,17 @@ final class DamagedSnapshotClusterTest {
                         .until(() -> images.stream().noneMatch(Files::exists)
                                 && image(sender).isPresent());
             }
+            if (onDisk) {
+                removeLog(behind); // as the error says
+            }
             cluster.start(behind);
             cluster.awaitLeader();
             cluster.awaitSameState();
         }
+    }
+
+    private void removeLog(int node) throws IOException {
+        MoreFiles.deleteRecursively(cluster.data(node).resolve("raft-log"), ALLOW_INSECURE);
     }
 
     private static void write(Namespace ns, int count) throws Exception {
