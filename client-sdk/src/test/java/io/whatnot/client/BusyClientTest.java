@@ -237,6 +237,8 @@ final class BusyClientTest {
         var request = shop.lease("/b").waitTimeout(Duration.ofMillis(300)).acquireAsync();
 
         cluster.clock.passMillis(301);
+        assertThat(request).as("idle leases may be making room").isNotDone();
+        cluster.clock.passMillis(500);
 
         assertLacksCapacity(request, "wait time is over");
     }

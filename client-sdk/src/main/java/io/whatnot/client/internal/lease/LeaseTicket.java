@@ -162,7 +162,8 @@ final class LeaseTicket implements CommandCall.Tracker {
             share = keeper.capacity().reserve(this) ? Share.RESERVED : Share.AWAITED;
         }
         if (share == Share.AWAITED) {
-            long endNanos = acquire.waitMillis() == 0 ? lastNanos() : waitNanos;
+            // With the margin, a short wait outlasts the release of idle leases that makes room for it.
+            long endNanos = acquire.waitMillis() == 0 ? lastNanos() : overdueNanos();
             timer.start(TimeUnit.NANOSECONDS.toMillis(endNanos - context.nanoTime()));
         }
         return share == Share.RESERVED;
