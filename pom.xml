@@ -29,6 +29,7 @@
     <module>client-sdk/integrations/hibernate</module>
     <module>raft-node</module>
     <module>raft-node/embedded</module>
+    <module>raft-node/etcd</module>
     <module>client-sdk/integrations/hessian</module>
     <module>client-sdk/integrations/spring</module>
     <module>client-sdk/all</module>
@@ -49,10 +50,11 @@
     <hessian.version>3.5.6</hessian.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Generated code needs a library that is no older than its generator, and an application's BOM chooses the library.
-         So these are the oldest versions that the SDK supports. A node in an application needs a newer protobuf, for JRaft.
+         So this is the oldest version that the SDK supports. A node in an application needs a newer protobuf, for JRaft.
          client-sdk/samples/check runs with both. -->
     <protobuf.oldest.version>4.28.3</protobuf.oldest.version>
-    <grpc.oldest.version>1.80.0</grpc.oldest.version>
+    <!-- Only for tests. -->
+    <grpc.version>1.85.1</grpc.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring.version>6.2.19</spring.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -111,6 +113,7 @@
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-bom</artifactId><version>${testcontainers.version}</version><type>pom</type><scope>import</scope></dependency>
 
       <!-- Consensus. Bolt without netty-all, which is of 2019; Hessian 3.5.6 has the longer deny list, whatever the numbers say. -->
@@ -244,15 +247,26 @@
           <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
           <configuration>
             <protoc>${protobuf.oldest.version}</protoc>
-            <plugins>
-              <plugin kind="binary-maven">
-                <groupId>io.grpc</groupId>
-                <artifactId>protoc-gen-grpc-java</artifactId>
-                <version>${grpc.oldest.version}</version>
-                <options>@generated=omit</options>
-              </plugin>
-            </plugins>
           </configuration>
+          <executions>
+            <execution>
+              <!-- The stubs of grpc-java, which tests use as an independent client and server. -->
+              <id>stubs</id>
+              <goals><goal>generate-test</goal></goals>
+              <configuration>
+                <sourceDirectories><sourceDirectory>src/main/protobuf</sourceDirectory></sourceDirectories>
+                <javaEnabled>false</javaEnabled>
+                <plugins>
+                  <plugin kind="binary-maven">
+                    <groupId>io.grpc</groupId>
+                    <artifactId>protoc-gen-grpc-java</artifactId>
+                    <version>${grpc.version}</version>
+                    <options>@generated=omit</options>
+                  </plugin>
+                </plugins>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

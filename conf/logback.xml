@@ -39,9 +39,6 @@
   <!-- Libraries: log only errors, because the node logs problems itself. -->
   <logger name="com.alipay" level="error"/>
   <logger name="com.alipay.sofa.jraft.core.NodeImpl" level="off"/>
-  <logger name="io.grpc" level="warn"/>
-  <!-- It logs a stack trace for each client that leaves with unread answers. -->
-  <logger name="io.grpc.netty.NettyServerHandler" level="error"/>
   <logger name="io.netty" level="warn"/>
   <!-- These two warn of some damaged TLS handshakes with a stack trace, so a stranger could fill the log. -->
   <logger name="io.netty.channel.AbstractChannelHandlerContext" level="error"/>

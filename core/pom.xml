@@ -20,15 +20,16 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
 
-    <!-- For core.wire.plain alone. The SDK and the node bring it. -->
-    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><scope>provided</scope></dependency>
+    <!-- For core.grpc alone. The SDK and the node bring it. -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><scope>provided</scope></dependency>
 
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
+    <!-- The independent client and server of gRPC. -->
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><scope>test</scope></dependency>
+
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
@@ -109,10 +110,10 @@
                 <bannedDependencies>
                   <excludes>
                     <exclude>io.netty:*</exclude>
-                    <exclude>io.grpc:grpc-netty</exclude>
+                    <exclude>io.grpc:*</exclude>
                     <exclude>com.alipay.sofa:*</exclude>
                   </excludes>
-                  <includes><include>io.netty:*:*:*:provided</include></includes>
+                  <includes><include>io.netty:*:*:*:provided</include><include>*:*:*:*:test</include></includes>
                 </bannedDependencies>
               </rules>
             </configuration>

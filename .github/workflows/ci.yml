@@ -21,7 +21,7 @@ jobs:
           - slow-tests simulation latest-release compatibility
           - faults faults-etcd faults-elastic faults-fence etcd etcd-clients
           - hibernate jpa-caches sales jdbc-peers
-          - samples quickstart tutorial release
+          - samples quickstart tutorial
     steps:
       - uses: actions/checkout@v5
         with:

@@ -23,11 +23,8 @@
       <groupId>io.whatnot</groupId><artifactId>whatnot-embedded</artifactId>
       <!-- Annotations. -->
       <exclusions>
-        <exclusion><groupId>com.google.android</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>com.google.j2objc</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.jspecify</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
@@ -47,6 +44,7 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -57,7 +55,7 @@
       <resource><directory>../..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF/whatnot-all</targetPath></resource>
       <resource>
         <directory>../../conf/licences</directory>
-        <includes><include>README</include><include>asm/</include><include>grpc/</include><include>kryo5/</include><include>netty/</include><include>perfmark/</include><include>protobuf/</include></includes>
+        <includes><include>README</include><include>asm/</include><include>kryo5/</include><include>netty/</include><include>protobuf/</include></includes>
         <targetPath>META-INF/whatnot-all/licences</targetPath>
       </resource>
     </resources>
@@ -87,9 +85,6 @@
                 <artifactItem><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>3.25.8</version></artifactItem>
                 <artifactItem><groupId>com.lmax</groupId><artifactId>disruptor</artifactId><version>4.0.0</version></artifactItem>
                 <artifactItem><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId><version>1.3.14</version></artifactItem>
-                <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><version>1.58.0</version></artifactItem>
-                <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-core</artifactId><version>1.58.0</version></artifactItem>
-                <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><version>1.58.0</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-common</artifactId><version>4.1.118.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId><version>4.1.118.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>4.1.118.Final</version></artifactItem>
@@ -165,7 +160,6 @@
                 <filter><artifact>com.esotericsoftware.kryo:*</artifact><includes><include>com/**</include></includes></filter>
                 <filter><artifact>com.github.ben-manes.caffeine:*</artifact><includes><include>**</include></includes></filter>
                 <filter><artifact>com.nimbusds:*</artifact><includes><include>**/JavaTimeTypeAdapters*</include></includes><excludeDefaults>false</excludeDefaults></filter>
-                <filter><artifact>io.grpc:*</artifact><includes><include>**</include></includes></filter>
                 <filter>
                   <artifact>com.alipay.sofa:jraft-core</artifact>
                   <excludes><exclude>**/ProtobufMsgFactory.class</exclude><exclude>raft.desc</exclude><exclude>gen.sh</exclude></excludes>
@@ -188,6 +182,7 @@
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
                     <exclude>io/whatnot/node/http/**</exclude>
+                    <exclude>io/whatnot/node/port/http/**</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -200,9 +195,7 @@
                 <relocation><pattern>com.google</pattern><shadedPattern>shaded.whatnot.com.google</shadedPattern></relocation>
                 <relocation><pattern>com.lmax</pattern><shadedPattern>shaded.whatnot.com.lmax</shadedPattern></relocation>
                 <relocation><pattern>com.nimbusds</pattern><shadedPattern>shaded.whatnot.com.nimbusds</shadedPattern></relocation>
-                <relocation><pattern>io.grpc</pattern><shadedPattern>shaded.whatnot.io.grpc</shadedPattern></relocation>
                 <relocation><pattern>io.netty</pattern><shadedPattern>shaded.whatnot.io.netty</shadedPattern></relocation>
-                <relocation><pattern>io.perfmark</pattern><shadedPattern>shaded.whatnot.io.perfmark</shadedPattern></relocation>
                 <relocation><pattern>org.apache.commons.io</pattern><shadedPattern>shaded.whatnot.org.apache.commons.io</shadedPattern></relocation>
                 <relocation><pattern>org.apache.commons.lang3</pattern><shadedPattern>shaded.whatnot.org.apache.commons.lang3</shadedPattern></relocation>
                 <relocation><pattern>org.jctools</pattern><shadedPattern>shaded.whatnot.org.jctools</shadedPattern></relocation>
@@ -220,6 +213,22 @@
                   </manifestEntries>
                 </transformer>
               </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Unlike javac, it needs none of the optional libraries, and works on the shaded jar. -->
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.3.0.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>add-module-info</goal></goals>
+            <configuration>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+              <module><moduleInfoFile>${project.basedir}/src/main/module/module-info.java</moduleInfoFile></module>
             </configuration>
           </execution>
         </executions>

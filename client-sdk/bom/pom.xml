@@ -18,8 +18,6 @@
     <!-- The version of all artifacts. The samples and the manual show it too, and DocumentsTest compares them with this one. -->
     <revision>0.8.0-SNAPSHOT</revision>
     <netty.version>4.2.22.Final</netty.version>
-    <!-- 1.86 needs a newer Netty than most supported versions of Spring Boot choose. -->
-    <grpc.version>1.85.1</grpc.version>
     <!-- Compiled against 4.37, the generated code calls a method that the versions of Spring Boot lack. -->
     <protobuf.version>4.36.2</protobuf.version>
   </properties>
@@ -37,10 +35,10 @@
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-raft-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-all</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-embedded</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-etcd</artifactId><version>${project.version}</version></dependency>
 
       <!-- Of several managed versions the first wins, so the BOMs come first. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>

@@ -14,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-raft-node</artifactId></dependency>
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-etcd</artifactId></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-opentelemetry</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId></dependency>

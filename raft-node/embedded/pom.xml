@@ -30,6 +30,7 @@
         <exclusion><groupId>io.micrometer</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>io.prometheus</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></exclusion>
+        <exclusion><groupId>com.google.guava</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.webjars.npm</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.mvnpm</groupId><artifactId>*</artifactId></exclusion>
         <!-- The configuration file. -->

@@ -22,12 +22,13 @@ is_built() {
 
 # Whether "./mvnw verify" or the like has made all programs, of what is in these folders now. The first module's jar is the oldest.
 is_packaged() {
-  local first samples cli
+  local first samples cli etcd
   first=$(ls -t "$root"/core/target/whatnot-core-*[0-9T].jar 2>/dev/null | head -n 1)
-  # Modules are built side by side, so either of these can be the last.
+  # Modules are built side by side, so any of these can be the last.
   samples=$(ls -t "$root"/client-sdk/samples/target/whatnot-samples-*.jar 2>/dev/null | head -n 1)
   cli=$(ls -t "$root"/client-sdk/cli/target/whatnot-cli-*.jar 2>/dev/null | head -n 1)
-  [ -n "$first" ] && [ "$samples" -nt "$first" ] && [ "$cli" -nt "$first" ] &&
+  etcd=$(ls -t "$root"/raft-node/etcd/target/whatnot-etcd-*.jar 2>/dev/null | head -n 1)
+  [ -n "$first" ] && [ "$samples" -nt "$first" ] && [ "$etcd" -nt "$first" ] && [ "$cli" -nt "$first" ] &&
     [ -z "$(cd "$root" && find pom.xml "$@" \( -path '*/target' -o -path '*/node_modules' \) -prune -o -type f -newer "$first" -print -quit)" ]
 }
 
@@ -74,7 +75,7 @@ is_there() {
 build_programs() {
   ! is_there || return 0 # another process has built them while we waited
   # Delete old versions. Don't overwrite jars: running nodes still have them open.
-  rm -rf "$root"/raft-node/target/{lib,*.jar} "$root"/client-sdk/{cli,samples}/target/{lib,*.jar}
+  rm -rf "$root"/raft-node/{.,etcd}/target/{lib,*.jar} "$root"/client-sdk/{cli,samples}/target/{lib,*.jar}
   build built package -pl '!conf/package,!raft-node/verification/api-check,!client-sdk/all,!raft-node/verification/system-tests' # they take long, and contain no program
 }
 
@@ -160,7 +161,7 @@ class_path() {
   if [ -n "${WHATNOT_CLASS_PATH:-}" ]; then
     echo "$WHATNOT_CLASS_PATH"
   else
-    { library_jars && ls "$root"/raft-node/target/{lib/whatnot-core,whatnot-raft-node}-*.jar \
+    { library_jars && ls "$root"/raft-node/{target/lib/whatnot-core,target/whatnot-raft-node,etcd/target/whatnot-etcd}-*.jar \
       "$root"/client-sdk/{cli/target/lib/whatnot-client-sdk,cli/target/whatnot-cli,samples/target/whatnot-samples}-*.jar; } |
       paste -sd: -
   fi

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>whatnot-hibernate</artifactId>
   <name>Whatnot for Hibernate</name>
-  <description>A second-level cache for Hibernate, which serves nothing that another process has replaced.</description>
+  <description>A second-level cache for Hibernate, which serves nothing that another process has replaced, and the check of entities that were loaded before a lease.</description>
 
   <properties>
     <module.name>io.whatnot.hibernate</module.name>
@@ -23,6 +23,7 @@
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>${spring.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-orm</artifactId><version>${spring.version}</version><scope>provided</scope></dependency>
 
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

@@ -25,7 +25,11 @@
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cache</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hibernate</artifactId><optional>true</optional></dependency>
+    <dependency>
+      <!-- It verifies the entities from before a lease. Caffeine on the class path would change Spring Boot's choice of a cache. -->
+      <groupId>io.whatnot</groupId><artifactId>whatnot-hibernate</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
 
     <!-- An application has these or not, in versions of its own. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version><optional>true</optional></dependency>

@@ -110,6 +110,13 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
+        <configuration>
+          <excludes>
+            <exclude>**/*$*</exclude>
+            <!-- It calls methods that Hibernate 7 has removed. The main build runs it with Hibernate 6. -->
+            <exclude>**/ReattachedEntitiesTest.java</exclude>
+          </excludes>
+        </configuration>
       </plugin>
     </plugins>
   </build>

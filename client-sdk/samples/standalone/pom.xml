@@ -76,7 +76,7 @@
       </dependencyManagement>
     </profile>
     <profile>
-      <!-- The same with other versions of the SDK's libraries: add -Dprotobuf.version=4.28.3 -Dgrpc.version=1.80.0 to the command. -->
+      <!-- The same with another version of protobuf: add -Dprotobuf.version=4.28.3 to the command. -->
       <id>other-libraries</id>
       <activation>
         <property>
@@ -89,13 +89,6 @@
             <groupId>com.google.protobuf</groupId>
             <artifactId>protobuf-bom</artifactId>
             <version>${protobuf.version}</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-          <dependency>
-            <groupId>io.grpc</groupId>
-            <artifactId>grpc-bom</artifactId>
-            <version>${grpc.version}</version>
             <type>pom</type>
             <scope>import</scope>
           </dependency>

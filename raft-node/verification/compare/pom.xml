@@ -26,6 +26,7 @@
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cache</artifactId></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-samples</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-embedded</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-etcd</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
@@ -57,6 +58,7 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>3.5.16</version></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-jdbc</artifactId><version>6.2.19</version></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-orm</artifactId><version>6.2.19</version></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-web</artifactId><version>6.2.19</version></dependency>
     <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-redis</artifactId><version>3.5.5</version></dependency>
 
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hibernate</artifactId><scope>runtime</scope></dependency>

@@ -86,7 +86,7 @@ public interface LeaseContext extends AutoCloseable {
     <T extends @Nullable Object> T call(Callable<T> body) throws Exception;
 
     /**
-     * Releases the lease. Completes when the cluster has confirmed it, or at once if the transaction in which it was taken still keeps
+     * Releases the lease. Completes when the cluster has confirmed it, or at once if a transaction of Spring still keeps
      * it. A second call does nothing.
      */
     CompletableFuture<Void> releaseAsync();

@@ -68,6 +68,10 @@ public interface LeaseRequest {
     /**
      * Acquires the lease, and waits for it.
      *
+     * <p>The thread may hand this lease to another. So its later requests re-enter it only inside its {@link LeaseContext#call}, or
+     * if they name its owner. Otherwise they wait until it is closed, by default for 30 s.
+     *
+     * @throws IllegalStateException if the thread's transaction of Spring already has a snapshot, and would read stale rows
      * @throws LockTimeoutException if it was not granted in time
      * @throws WhatnotException if the cluster refused the request; UNAVAILABLE or TIMEOUT if no answer came within the request
      *     time-out, or within the wait time-out if that is shorter and not 0; SESSION_EXPIRED if the session ended
@@ -79,8 +83,7 @@ public interface LeaseRequest {
      * Acquires the lease if it is free, without waiting for other owners' work. It does wait until another client has given up an
      * idle {@linkplain #cached cached} lease, at most for the request time-out.
      *
-     * <p>A lease that this thread has got from {@link #acquire} or this method counts as another owner's, because the thread may have
-     * handed it on. So a request that does not wait enters it only inside its {@link LeaseContext#call}, or if it names its owner.
+     * <p>Like that of {@link #acquire}, the lease is not re-entered.
      *
      * @throws IllegalArgumentException if the request has a wait time-out other than 0
      * @throws WhatnotException if the cluster refused the request for another reason than a conflict, or did not answer

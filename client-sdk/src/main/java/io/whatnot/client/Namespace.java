@@ -43,13 +43,14 @@ public interface Namespace {
     /** A request for a lease on an element. Set its options, and call {@code acquire}, for example. */
     LeaseRequest lease(String path);
 
-    /** A request for a lease on 1 to 16 targets with different paths. The cluster grants all of them in one step. */
+    /** A request for a lease on 1 to 256 targets with different paths, of at most 64 KiB together. The cluster grants all of them in one step. */
     LeaseRequest leaseAll(Target... targets);
 
     /**
-     * This namespace, but its leases, locks and permits end when you release them, also inside a transaction of Spring. Their loss
-     * rolls nothing back, and {@link #runOnce} records a run at once. Use it for locks that protect nothing which the transaction
-     * writes. They exclude the other locks of the namespace as usual.
+     * This namespace, but its leases, locks and permits end when you release them, also inside a transaction of Spring. A snapshot does
+     * not stop them, and {@link #runOnce} records a run at once. Their loss only rolls back a transaction that commits inside their
+     * {@code call} or {@code Lock}. Use it for locks that protect nothing which the surrounding transaction reads or writes.
+     * They exclude the other locks of the namespace as usual.
      */
     Namespace releasingEarly();
 

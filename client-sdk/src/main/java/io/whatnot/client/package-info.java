@@ -20,10 +20,9 @@
  * STALE_TOKEN.
  *
  * <p><b>Owners.</b> A lock belongs to a lease, not to a thread. Locks conflict only if they have different <em>owners</em>.
- * Blocking calls use the calling thread as owner; each asynchronous call has its own owner. So a thread may lock a path twice,
- * and write there with blocking calls. An asynchronous call must name the lease. With the adapter for Spring, each web request
- * and each task of Spring's pools is an owner of its own. In other pools, take a lease that you hand to another thread with {@code
- * acquireAsync}, or the next task on your thread would be its owner too.
+ * Blocking calls use the calling thread as owner; each asynchronous call has its own owner. So a thread may write under its lock
+ * with blocking calls, and may lock the path again inside {@code call}. An asynchronous call must name the lease. A lease from
+ * {@code acquire} is not re-entered, because the thread may have handed it to another.
  *
  * <p><b>Transactions.</b> {@link io.whatnot.client.Namespace#transact} checks conditions and then executes several operations in
  * one revision, all or none. Each operation is checked against the locks of other clients.

@@ -223,16 +223,16 @@ final class ArchitectureTest {
                 .resideOutsideOfPackage(WIRE)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.grpc..", "io.netty..", "com.google.common..")
+                .resideInAnyPackage("io.whatnot.core.grpc", "io.netty..")
                 .check(SDK);
     }
 
     /** Spring is optional. Even reflection on a class would fail if one of its members named a type of Spring. */
     @Test
-    void oneClassKnowsSpring() {
+    void twoClassesKnowSpring() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.SpringTransactions(\\$.*)?")
+                .haveNameNotMatching(".*\\.(SpringTransactions|Snapshots)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.springframework..")
@@ -324,13 +324,13 @@ final class ArchitectureTest {
         nobody("sleeps", calls(Thread.class, "sleep"));
     }
 
-    /** Spring Boot 3 replaces our version of Netty with 4.1. */
+    /** Netty's own loops end after an OutOfMemoryError, and Spring Boot 3 brings Netty 4.1, which lacks the newer ones. */
     @Test
-    void eventLoopsNeedNoClassThatIsNewInNetty42() {
+    void eventLoopsComeFromLastingLoops() {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("io\\.netty\\..*Io(EventLoop|Handler).*")
+                .haveNameMatching("io\\.netty\\..*([Ii]oEventLoop|IoHandler).*")
                 .check(SDK);
     }
 

@@ -128,6 +128,22 @@ final class CachedLeaseOwnersTest extends CachingClients {
     }
 
     @Test
+    void anotherReaderStopsAWriteAtOnceAlsoInAFullSession() {
+        AdminCommand limit = new AdminCommand.ChangeSettings(List.of(new AdminCommand.Setting("ownedMax", 5)));
+        Simulated.send(client, "", limit, Result.class).join();
+        LeaseRequest three = ns.leaseAll(Target.element("/a"), Target.element("/b"), Target.element("/c"))
+                .shared()
+                .cached();
+        granted(three.owner("ann"));
+        granted(three.owner("bob"));
+        assertThat(failureOf(ns.putAsync("/a", Value.of("x"), Put.with().owner("ann"))))
+                .isInstanceOfSatisfying(WhatnotException.class, why -> {
+                    assertThat(why.code()).isEqualTo(ErrorCode.LOCKED);
+                    assertThat(why.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+                });
+    }
+
+    @Test
     void aRateLimitHidesNoDeadlockThroughASharedUse() {
         granted(cached(ns, "/a", "ann").shared());
         granted(cached(ns, "/a", "bob").shared());

@@ -33,7 +33,7 @@ final class OwnersTest {
     @Test
     void whatAThreadAsksForByBlockingCallsIsForOneOwner() throws Exception {
         LeaseContext first = ns.lease("/a").acquire();
-        assertThat(ns.lease("/a").acquire().token()).isEqualTo(first.token());
+        assertThat(first.call(() -> ns.lease("/a").call(LeaseContext::token))).isEqualTo(first.token());
         assertThat(ns.put("/a", Value.of("x")).version()).isEqualTo(1);
         assertThat(first.isHeld()).isTrue();
     }

@@ -99,11 +99,11 @@ final class ValidationTest {
     }
 
     @Test
-    void targetsAreOneToSixteenAndNoPathTwice() {
+    void targetsAreOneTo256AndNoPathTwice() {
         assertRefused(() -> ns.leaseAll().acquireAsync(), "number of targets is 0");
         Target[] many =
-                IntStream.range(0, 17).mapToObj(i -> Target.element("/x" + i)).toArray(Target[]::new);
-        assertRefused(() -> ns.leaseAll(many).acquireAsync(), "number of targets is 17");
+                IntStream.range(0, 257).mapToObj(i -> Target.element("/x" + i)).toArray(Target[]::new);
+        assertRefused(() -> ns.leaseAll(many).acquireAsync(), "has 257 targets");
         assertRefused(
                 () -> ns.leaseAll(Target.element("/x"), Target.prefix("/x")).acquireAsync(), "name a path twice");
     }

@@ -56,6 +56,7 @@ class ArchitectureTest {
     private static final String QUERIES = "io.whatnot.core.state.queries";
     private static final String IMAGE = "io.whatnot.core.state.image";
     private static final String ENGINE = "io.whatnot.core.engine..";
+    private static final String GRPC = "io.whatnot.core.grpc";
     private static final String MARKS = "io.whatnot.core.annotation";
     private static final String OURS = "io.whatnot..";
 
@@ -103,7 +104,7 @@ class ArchitectureTest {
                 .resideInAPackage(STATE)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(ENGINE, "io.grpc..", "com.google.common..")
+                .resideInAnyPackage(ENGINE, GRPC)
                 .check(CORE);
     }
 
@@ -265,18 +266,28 @@ class ArchitectureTest {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.grpc.netty..", "com.alipay..", "org.rocksdb..")
+                .resideInAnyPackage("io.grpc..", "com.google.common..", "com.alipay..", "org.rocksdb..")
                 .check(CORE);
     }
 
     @Test
-    void onlyPlainFramesNeedNetty() {
+    void onlyGrpcNeedsNetty() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.whatnot.core.wire.plain")
+                .resideOutsideOfPackage(GRPC)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.netty..", "io.whatnot.core.wire.plain")
+                .resideInAPackage("io.netty..")
+                .check(CORE);
+    }
+
+    @Test
+    void grpcKnowsNothingElseOfOurs() {
+        noClasses()
+                .that()
+                .resideInAPackage(GRPC)
+                .should()
+                .dependOnClassesThat(resideInAPackage(OURS).and(not(resideInAnyPackage(GRPC, MARKS))))
                 .check(CORE);
     }
 

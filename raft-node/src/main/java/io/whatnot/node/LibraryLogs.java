@@ -33,7 +33,6 @@ final class LibraryLogs {
     private LibraryLogs() {}
 
     static synchronized void quiet() {
-        quietGrpc();
         try {
             Object factory = LoggerFactory.getILoggerFactory();
             switch (factory.getClass().getName()) {
@@ -44,16 +43,6 @@ final class LibraryLogs {
             }
         } catch (ReflectiveOperationException | IOException | RuntimeException e) {
             LoggerFactory.getLogger(LibraryLogs.class).debug("the level of {} can't be set", JRAFT, e);
-        }
-    }
-
-    /** It logs a stack trace for each client that leaves with unread answers. The application's own servers have other threads. */
-    static synchronized void quietGrpc() {
-        Logger grpc = Logger.getLogger("io.grpc.netty.NettyServerHandler");
-        if (grpc.getFilter() == null && !grpc.isLoggable(Level.FINE)) {
-            grpc.setFilter(line -> line.getLevel().equals(Level.SEVERE)
-                    || !Thread.currentThread().getName().startsWith("whatnot-"));
-            HELD.add(grpc);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.whatnot.node;
 
-import com.google.common.base.CaseFormat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
@@ -8,18 +7,20 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.GeneratedMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.node.raft.jraft.JRaftMessages;
 import io.whatnot.node.raft.v1.ElasticMessages;
+import java.util.Arrays;
 import java.util.List;
 import java.util.logging.Filter;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import org.apache.commons.lang3.StringUtils;
 
 /**
- * Uses each class of messages before a node starts in an application. That has two reasons.
+ * Uses each class of the messages between members before a node starts in an application. That has two reasons.
  *
  * <p>A class whose initializer meets an {@link OutOfMemoryError} is unusable for the life of the JVM, and rare messages are
- * first needed when something goes wrong.
+ * first needed when something goes wrong. The clients' messages are not needed to recover, and would add 300 classes.
  *
  * <p>Protobuf warns once of each of JRaft's old classes, that hostile input can keep its parser busy. Only members send
  * such messages, so these warnings are dropped. Those about the application's own classes stay.
@@ -35,10 +36,6 @@ final class MessageClasses {
         protobuf.setFilter(warning -> !String.valueOf(warning.getMessage()).contains(JRAFT)
                 && (earlier == null || earlier.isLoggable(warning)));
         try {
-            initialize(
-                    V1.class,
-                    V1.getDescriptor().getMessageTypes(),
-                    V1.getDescriptor().getEnumTypes());
             initialize(
                     ElasticMessages.class,
                     ElasticMessages.getDescriptor().getMessageTypes(),
@@ -64,7 +61,11 @@ final class MessageClasses {
                 Class<?> type = initialize(outer, message.getName());
                 initialize(type, message.getNestedTypes(), message.getEnumTypes());
                 for (OneofDescriptor choice : message.getRealOneofs()) {
-                    initialize(type, CaseFormat.LOWER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, choice.getName()) + "Case");
+                    initialize(
+                            type,
+                            Arrays.stream(choice.getName().split("_"))
+                                    .map(StringUtils::capitalize)
+                                    .collect(Collectors.joining("", "", "Case")));
                 }
             }
         }
@@ -74,6 +75,7 @@ final class MessageClasses {
         return Class.forName(outer.getName() + "$" + nested, true, outer.getClassLoader());
     }
 
+    /** With the oldest protobuf that a node supports, JRaft's messages have no descriptors. */
     private static void use(Class<?> type) throws ReflectiveOperationException, InvalidProtocolBufferException {
         if (Message.class.isAssignableFrom(type)) {
             Message empty = (Message) type.getMethod("getDefaultInstance").invoke(null);

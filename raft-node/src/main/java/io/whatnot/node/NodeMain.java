@@ -242,9 +242,6 @@ public final class NodeMain {
         set("log.com.alipay", "error");
         // NodeImpl logs each lost leadership as an error. This node logs the real problems itself.
         set("log.com.alipay.sofa.jraft.core.NodeImpl", "off");
-        set("log.io.grpc", "warn");
-        // It logs a stack trace for each client that leaves with unread answers.
-        set("log.io.grpc.netty.NettyServerHandler", "error");
         set("log.io.scalecube", "error"); // it warns of each node that does not answer at once
         set("log.io.netty", "warn");
         // These two warn of some damaged TLS handshakes with a stack trace, so a stranger could fill the log.

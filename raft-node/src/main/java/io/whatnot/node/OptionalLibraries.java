@@ -2,6 +2,7 @@ package io.whatnot.node;
 
 import io.whatnot.core.wire.Relocation;
 import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.port.EtcdApi;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -31,7 +32,11 @@ final class OptionalLibraries {
                     config -> config.listenHttp() != null,
                     "protobuf-java-util",
                     "com.google.protobuf.util.JsonFormat"),
-            new Need("listen.etcd", config -> config.etcd() != null, "Jackson 3", "tools.jackson.core.JsonGenerator"),
+            new Need(
+                    "listen.http",
+                    config -> config.listenHttp() != null,
+                    "Guava",
+                    "com.google.common.net.InternetDomainName"),
             new Need(
                     "access.auditLog",
                     config -> config.access() != null && config.access().auditLog() != null,
@@ -46,11 +51,14 @@ final class OptionalLibraries {
     private OptionalLibraries() {}
 
     /**
-     * Loads no class.
+     * Loads no class of the libraries.
      *
      * @throws IllegalArgumentException if a setting needs a library that the loader does not have
      */
     static void require(NodeConfig config, ClassLoader loader) {
+        if (config.etcd() != null) {
+            EtcdApi.load(loader);
+        }
         List<String> missing = NEEDS.stream()
                 .filter(need -> need.isSet.test(config))
                 .filter(need -> loader.getResource(need.someClass.replace('.', '/') + ".class") == null)

@@ -29,9 +29,8 @@ import io.whatnot.node.net.LoopScheduler;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.net.PeerChannels;
 import io.whatnot.node.net.TlsLibrary;
-import io.whatnot.node.port.etcd.EtcdMember;
-import io.whatnot.node.port.etcd.EtcdMethods;
-import io.whatnot.node.port.etcd.server.EtcdPort;
+import io.whatnot.node.port.EtcdApi;
+import io.whatnot.node.port.EtcdMember;
 import io.whatnot.node.port.http.AdminServer;
 import io.whatnot.node.port.rpc.ClientServer;
 import io.whatnot.node.port.rpc.LocalPort;
@@ -86,7 +85,7 @@ public final class WhatnotNode implements AutoCloseable {
     private final NodeTransport transport;
     private final NodeHosts hosts;
     /** Opens after the engine has started. */
-    private volatile @Nullable EtcdPort etcd;
+    private volatile EtcdApi.@Nullable Port etcd;
 
     /** Opens the log, once it is known how connections are secured. */
     private interface LogOpener {
@@ -119,10 +118,8 @@ public final class WhatnotNode implements AutoCloseable {
             this.scheduler = log.loop().use();
             opened.push(scheduler::close);
             opened.push(log::close);
-            this.peers = GrpcWire.checked(
-                    endpoint -> PeerChannels.open(endpoint, transport.toNodes(), log.loop()),
-                    PeerChannels::callingLoop,
-                    scheduler);
+            this.peers = new GrpcWire(endpoint ->
+                    PeerChannels.open(endpoint, transport.toNodes(), log.loop()).checkingSilence(() -> {}));
             opened.push(peers::close);
             this.engine = new Engine(
                     new Engine.Options(config.cluster(), config.self().client(), config.electionTimeoutMillis())
@@ -292,18 +289,21 @@ public final class WhatnotNode implements AutoCloseable {
         return this;
     }
 
-    private EtcdPort etcdPort(NodeConfig.Etcd settings) throws IOException {
-        EtcdMethods.Node methods = new EtcdMethods.Node(
-                config.cluster(),
-                config.node(),
-                engine.keys(settings.namespace()),
-                access.gatekeeper(),
-                this::etcdMembers,
-                scheduler,
-                reads);
+    private EtcdApi.Port etcdPort(NodeConfig.Etcd settings) throws IOException {
         log.advertiseEtcd(settings.url());
-        return new EtcdPort(
-                config, settings, new EtcdPort.Node(engine, methods, transport, log.loop(), hosts, BuildVersion.TEXT));
+        return EtcdApi.load(WhatnotNode.class.getClassLoader())
+                .open(
+                        settings,
+                        new EtcdApi.Node(
+                                config,
+                                engine,
+                                access.gatekeeper(),
+                                hosts,
+                                this::etcdMembers,
+                                transport,
+                                log.loop(),
+                                scheduler,
+                                reads));
     }
 
     private List<EtcdMember> etcdMembers() {
@@ -393,8 +393,7 @@ public final class WhatnotNode implements AutoCloseable {
     }
 
     /** How the connections of a node with that configuration are secured. */
-    static NodeTransport transport(NodeConfig config, @Nullable TlsFiles files, @Nullable CurrentSecret secret)
-            throws IOException {
+    static NodeTransport transport(NodeConfig config, @Nullable TlsFiles files, @Nullable CurrentSecret secret) {
         if (config.secret() != null) {
             return NodeTransport.of(secret != null ? secret : new CurrentSecret(config.secret()));
         }
@@ -466,7 +465,7 @@ public final class WhatnotNode implements AutoCloseable {
                 .setLog(config.logOnDisk() ? "rocksdb" : "memory")
                 .setCertificateExpiresMillis(certificateExpiresMillis())
                 .setVersion(BuildVersion.TEXT);
-        EtcdPort port = etcd;
+        EtcdApi.Port port = etcd;
         if (port != null) {
             status.putAllCounters(port.counters());
         }
@@ -508,7 +507,7 @@ public final class WhatnotNode implements AutoCloseable {
         if (log.handOver()) {
             letClientsMove();
         }
-        EtcdPort port = etcd;
+        EtcdApi.Port port = etcd;
         if (port != null) {
             port.close();
         }

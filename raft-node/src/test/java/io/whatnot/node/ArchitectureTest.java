@@ -18,11 +18,12 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.grpc.Status;
 import io.whatnot.core.annotation.Internal;
 import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.engine.base.RecordKeeper;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.grpc.GrpcChannel;
+import io.whatnot.core.grpc.TlsCredentials;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.members.elastic.seat.ElasticHost;
@@ -65,16 +66,10 @@ class ArchitectureTest {
     private static final String HTTP = "io.whatnot.node.port.http..";
     private static final String CONFIG = "io.whatnot.node.config..";
     private static final String NET = "io.whatnot.node.net..";
-    private static final String[] ETCD_TRANSPORTS = {
-        "io.whatnot.node.port.etcd.connection",
-        "io.whatnot.node.port.etcd.grpc",
-        "io.whatnot.node.port.etcd.json",
-        "io.whatnot.node.port.etcd.server"
-    };
     private static final String JRAFT = "com.alipay..";
 
     /** What protoc writes. */
-    private static final String[] GENERATED = {"io.whatnot.node.raft.v1..", "io.whatnot.node.port.etcd.v3.."};
+    private static final String[] GENERATED = {"io.whatnot.node.raft.v1.."};
 
     /** What a node uses of its log. */
     private static final Class<?>[] SHOWN = {
@@ -272,23 +267,11 @@ class ArchitectureTest {
     @Test
     void onlyTheTransportsKnowGrpcAndNetty() {
         noClasses()
-                .that(not(resideInAnyPackage(RPC, HTTP, NET, TRANSPORT))
-                        .and(not(resideInAnyPackage(GENERATED)))
-                        .and(not(resideInAnyPackage(ETCD_TRANSPORTS))))
+                .that(not(resideInAnyPackage(RPC, HTTP, NET, TRANSPORT)).and(not(resideInAnyPackage(GENERATED))))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage("io.grpc..", "io.netty..")
-                        .and(not(type(Status.Code.class)))) // part of etcd's API, also in JSON
-                .check(CLASSES);
-    }
-
-    @Test
-    void theMethodsOfEtcdKnowNoTransport() {
-        noClasses()
-                .that()
-                .resideInAnyPackage("io.whatnot.node.port.etcd", "io.whatnot.node.port.etcd.call")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(ETCD_TRANSPORTS)
+                .dependOnClassesThat(resideInAnyPackage("io.whatnot.core.grpc", "io.netty..")
+                        .and(not(type(TlsCredentials.class)))
+                        .and(not(type(GrpcChannel.class))))
                 .check(CLASSES);
     }
 
@@ -329,12 +312,12 @@ class ArchitectureTest {
 
     // ---- state and null
 
-    /** Spring Boot 3 replaces our version of Netty with 4.1. {@code Sockets} loads {@code LastingLoops} only with 4.2. */
+    /** Spring Boot 3 replaces our version of Netty with 4.1. {@code Sockets.EPOLL} checks for 4.2 before it uses its classes. */
     @Test
     void eventLoopsNeedNoClassThatIsNewInNetty42() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.LastingLoops(\\$1)?")
+                .haveNameNotMatching(".*\\.Sockets\\$2")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("io\\.netty\\..*Io(EventLoop|Handler).*")

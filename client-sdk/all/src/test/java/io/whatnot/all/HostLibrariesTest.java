@@ -6,10 +6,13 @@ import io.whatnot.all.host.Application;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.StartsProcesses;
 import java.io.File;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +25,8 @@ final class HostLibrariesTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
     Path folder;
+
+    private Path runtime = Path.of(System.getProperty("java.home"));
 
     @Test
     void itWorksAndIsQuietBesideOldVersionsOfItsLibraries() throws Exception {
@@ -37,17 +42,26 @@ final class HostLibrariesTest {
                 .doesNotContain("WARN", "ERROR", "SEVERE", "jraft");
     }
 
+    /** The runtime has only the modules that the jar requires. */
     @Test
-    void itWorksOnTheModulePath() throws Exception {
-        String output = run(
-                0,
-                "--module-path",
-                path(JAR, jarOf("slf4j-api"), jarOf("slf4j-simple")),
-                "--add-modules=io.whatnot.all,org.slf4j",
-                "-cp",
-                path("test-classes", jarOf("h2")));
+    void itWorksInARuntimeFromJlink() throws Exception {
+        runtime = folder.resolve("runtime");
+        StringWriter errors = new StringWriter();
+        int exitCode = ToolProvider.findFirst("jlink")
+                .orElseThrow()
+                .run(
+                        new PrintWriter(errors),
+                        new PrintWriter(errors),
+                        "--module-path",
+                        path(JAR, jarOf("slf4j-api"), jarOf("slf4j-simple")),
+                        "--add-modules=io.whatnot.all,org.slf4j.simple",
+                        "--output",
+                        runtime.toString());
+        assertThat(exitCode).as("%s", errors).isZero();
 
-        assertThat(output).contains("A new cluster begins").doesNotContain("jraft");
+        assertThat(run(0, "-cp", path("test-classes", jarOf("h2"))))
+                .contains("A new cluster begins")
+                .doesNotContain("jraft");
     }
 
     @Test
@@ -79,7 +93,7 @@ final class HostLibrariesTest {
 
     private String run(int exitCode, String... flags) throws Exception {
         ProcessBuilder java = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                runtime.resolve("bin/java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Djava.io.tmpdir=" + folder);

@@ -8,6 +8,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.whatnot.core.testing.Licences;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +47,7 @@ final class JarContentTest {
     void itSharesNoNameOfAFileWithOtherLibraries() {
         assertThat(FILES.keySet().stream().filter(name -> !name.contains("whatnot")))
                 .containsExactlyInAnyOrder(
+                        "module-info.class",
                         "META-INF/MANIFEST.MF",
                         "META-INF/services/org.hibernate.integrator.spi.Integrator",
                         "META-INF/services/org.hibernate.service.spi.ServiceContributor",
@@ -68,6 +71,30 @@ final class JarContentTest {
                 .isEmpty();
     }
 
+    /** On the module path, Java ignores the files in {@code META-INF/services}. The shaded libraries read theirs themselves. */
+    @Test
+    void theModuleProvidesEachServiceAndExportsEachPublicPackage() {
+        ModuleDescriptor module = ModuleFinder.of(Path.of(System.getProperty("jar")))
+                .find("io.whatnot.all")
+                .orElseThrow()
+                .descriptor();
+
+        assertThat(module.provides())
+                .allSatisfy(service -> assertThat(FILES.getOrDefault("META-INF/services/" + service.service(), "")
+                                .lines())
+                        .containsAll(service.providers()))
+                .map(service -> "META-INF/services/" + service.service())
+                .containsExactlyInAnyOrderElementsOf(FILES.keySet().stream()
+                        .filter(file -> file.matches("META-INF/services/(?!shaded).*"))
+                        .toList());
+        assertThat(module.exports())
+                .map(exported -> exported.source().replace('.', '/') + "/package-info.class")
+                .containsExactlyInAnyOrderElementsOf(FILES.keySet().stream()
+                        .filter(file -> file.matches("io/whatnot/.*/package-info.class"))
+                        .filter(file -> !FILES.getOrDefault(file, "").contains("/annotation/Internal;"))
+                        .toList());
+    }
+
     @Test
     void librariesCanBeDebugged() {
         assertThat(FILES.get("shaded/whatnot/com/alipay/sofa/jraft/core/NodeImpl.class"))
@@ -86,7 +113,7 @@ final class JarContentTest {
                 .filter(file -> file.startsWith(LEGAL + "licences/"))
                 .map(file -> file.substring((LEGAL + "licences/").length()))
                 .toList();
-        assertThat(files).contains("netty/NOTICE.txt", "grpc/NOTICE.txt", "commons-io-jar/META-INF/NOTICE.txt");
+        assertThat(files).contains("netty/NOTICE.txt", "commons-io-jar/META-INF/NOTICE.txt");
         for (JsonElement element : libraries) {
             JsonObject library = element.getAsJsonObject();
             Licences.assertShipped(library.get("name").getAsString(), String.valueOf(library.get("licenses")), files);

@@ -15,6 +15,7 @@ final class HitRateTest extends Processes {
     private static final int READS_PER_WRITE = 100;
 
     @Test
+    @Tag("thorough")
     void aWriteDropsLittleBesidesItsKey() {
         CoherentCache<Long, Long> cache =
                 builder(readerClient).maximumSize(KEYS).build(key -> key);

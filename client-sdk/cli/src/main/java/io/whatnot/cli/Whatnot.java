@@ -40,8 +40,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -66,9 +64,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
         versionProvider = Whatnot.Version.class,
         description = "The command-line client of Whatnot clusters.")
 public final class Whatnot {
-    /** A logger without references forgets its level. */
-    private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
-
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
@@ -134,7 +129,6 @@ public final class Whatnot {
             System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "error");
         }
         SharedThreads.use(); // for good: a process that is about to exit need not wait for its threads
-        GRPC_LOG.setLevel(Level.OFF); // commands explain connection problems in their own words
         StandardOutput output = new StandardOutput();
         PrintWriter out = new PrintWriter(output, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);

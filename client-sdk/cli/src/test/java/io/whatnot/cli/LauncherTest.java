@@ -26,11 +26,11 @@ final class LauncherTest {
         echo built >>builds
         if [ -f slow ]; then sleep 1; fi
         version=$(cat version)
-        mkdir -p raft-node/target/lib client-sdk/cli/target/lib client-sdk/samples/target
+        mkdir -p raft-node/target/lib raft-node/etcd/target client-sdk/cli/target/lib client-sdk/samples/target
         touch raft-node/target/whatnot-raft-node-$version.jar raft-node/target/lib/whatnot-core-$version.jar \\
           raft-node/target/lib/netty-$version.jar client-sdk/cli/target/lib/netty-$version.jar \\
           client-sdk/cli/target/lib/whatnot-client-sdk-$version.jar client-sdk/cli/target/whatnot-cli-$version.jar \\
-          client-sdk/samples/target/whatnot-samples-$version.jar
+          client-sdk/samples/target/whatnot-samples-$version.jar raft-node/etcd/target/whatnot-etcd-$version.jar
         if [ -f edit ]; then sleep 0.1; mv edit core/Edited.java; touch core/Edited.java; fi
         """;
 

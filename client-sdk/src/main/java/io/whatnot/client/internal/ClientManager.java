@@ -275,6 +275,7 @@ public final class ClientManager implements NamespaceManager {
     @Override
     public void close() {
         Finishing bodies = context.bodies().close();
+        leases.forgetThoseOfThisThread();
         try {
             if (!bodies.ended().isDone()) {
                 bodies.ended().get(bodies.atMost().toNanos(), TimeUnit.NANOSECONDS);

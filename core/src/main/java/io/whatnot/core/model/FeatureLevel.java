@@ -73,7 +73,7 @@ public final class FeatureLevel {
      */
     public static final int FIFTEENTH = 15;
 
-    /** {@link ClusterCommand.ResolveWaits} names the waits that its overtakers rely on. */
+    /** {@link ClusterCommand.ResolveWaits} names the waits that its overtakers rely on, and a lease can have 256 targets. */
     public static final int SIXTEENTH = 16;
 
     /** The newest level of the release before this version. Leaders raise their clusters to it. */

@@ -1,6 +1,7 @@
 package io.whatnot.core.model;
 
 import io.whatnot.core.annotation.Internal;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Lease commands. Within a session, a lease is identified by the sequence of the request that acquired it. */
@@ -10,8 +11,14 @@ public sealed interface LeaseCommand extends Command {
     long TTL_MILLIS_MIN = 100;
     /** The longest ttl of a lease and the longest wait for one, in milliseconds: a day. */
     long TTL_MILLIS_MAX = 24L * 3600 * 1000;
-    /** The maximum number of targets in one lease. */
-    int TARGETS_MAX = 16;
+    /** The most targets of a lease. */
+    int TARGETS_MAX = 256;
+
+    /** The most targets below feature level 16. A lease with more is <i>wide</i>. */
+    int NARROW_TARGETS_MAX = 16;
+
+    /** The most bytes in the paths of a lease together. */
+    int TARGET_BYTES_MAX = 64 << 10;
     /** The longest label, in characters. */
     int LABEL_MAX = 256;
 
@@ -34,7 +41,7 @@ public sealed interface LeaseCommand extends Command {
      * arrival order.
      *
      * @param namespace the namespace
-     * @param targets 1 to 16 targets with distinct paths; a claim must be the only target
+     * @param targets 1 to 256 targets with distinct paths of at most 64 KiB together; a claim must be the only target
      * @param ttlMillis how long the lease lasts after the grant, unless renewed; 0: as long as the session lives
      * @param waitMillis how long to wait at most; 0: not at all
      * @param label a text that waiting clients see
@@ -54,7 +61,9 @@ public sealed interface LeaseCommand extends Command {
         public Acquire {
             Rules.namespace(namespace);
             targets = List.copyOf(targets);
-            Rules.between("number of targets", targets.size(), 1, TARGETS_MAX);
+            if (targets.isEmpty()) {
+                throw new IllegalArgumentException("number of targets is 0, but must be from 1 to " + TARGETS_MAX);
+            }
             if (targets.size() > 1) {
                 checkTogether(targets);
             }
@@ -98,6 +107,9 @@ public sealed interface LeaseCommand extends Command {
         }
 
         private static void checkTogether(List<Target> targets) {
+            if (targets.size() > NARROW_TARGETS_MAX) {
+                checkWide(targets);
+            }
             if (targets.stream().map(Target::path).distinct().count() < targets.size()) {
                 throw new IllegalArgumentException("targets " + targets + " name a path twice; keep the stronger lock");
             }
@@ -107,8 +119,22 @@ public sealed interface LeaseCommand extends Command {
             }
         }
 
+        private static void checkWide(List<Target> targets) {
+            long bytes = targets.stream()
+                    .mapToLong(target -> target.path().toString().getBytes(StandardCharsets.UTF_8).length)
+                    .sum();
+            if (targets.size() > TARGETS_MAX || bytes > TARGET_BYTES_MAX) {
+                throw new IllegalArgumentException("the lease has " + targets.size() + " targets with " + bytes
+                        + " bytes in their paths, but may have at most " + TARGETS_MAX + " with " + TARGET_BYTES_MAX
+                        + " bytes; lock a common prefix instead");
+            }
+        }
+
         @Override
         public int minLevel() {
+            if (targets.size() > NARROW_TARGETS_MAX) {
+                return FeatureLevel.SIXTEENTH;
+            }
             if (cached || copyOf != 0) {
                 return FeatureLevel.TWELFTH;
             }

@@ -73,9 +73,8 @@ final class Sections {
     }
 
     /** Orders sections by code point, which is the order of their UTF-8 bytes, so that all languages sort alike. */
-    @SuppressWarnings("ReferenceEquality") // a fast path for identical strings
     static int compare(String a, String b) {
-        if (a == b) {
+        if (a.equals(b)) { // many times faster than the loop, and neighbouring paths share most of their sections
             return 0;
         }
         int common = Math.min(a.length(), b.length());

@@ -127,6 +127,9 @@ public sealed interface SessionCommand extends Command {
 
         @Override
         public int minLevel() {
+            if (held.stream().anyMatch(lease -> lease.lease().targets().size() > LeaseCommand.NARROW_TARGETS_MAX)) {
+                return FeatureLevel.SIXTEENTH;
+            }
             if (!user.isEmpty()) {
                 return FeatureLevel.ACCESS;
             }

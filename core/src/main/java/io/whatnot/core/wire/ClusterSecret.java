@@ -1,8 +1,6 @@
 package io.whatnot.core.wire;
 
-import io.grpc.ChannelCredentials;
-import io.grpc.ServerCredentials;
-import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.whatnot.core.grpc.TlsCredentials;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -114,12 +112,12 @@ public final class ClusterSecret {
     }
 
     /** The credentials of both ports of a node. They refuse a peer without the secret. */
-    public ServerCredentials forPeers() {
+    public TlsCredentials forPeers() {
         return new CurrentSecret(this).forPeers();
     }
 
     /** The credentials for connections to nodes with the secret, whatever their host. */
-    public ChannelCredentials toNodes() {
+    public TlsCredentials toNodes() {
         return new CurrentSecret(this).toNodes();
     }
 
@@ -184,9 +182,8 @@ public final class ClusterSecret {
         return content.certificates();
     }
 
-    void showBy(AdvancedTlsX509KeyManager identity) {
-        identity.updateIdentityCredentials(
-                new X509Certificate[] {own}, content.keys().get(0));
+    CertifiedKey own() {
+        return new CertifiedKey(List.of(own), content.keys().get(0));
     }
 
     private static X509Certificate certificateOf(PrivateKey key, SecretText content, String name) {

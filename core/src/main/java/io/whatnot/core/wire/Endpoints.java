@@ -1,5 +1,6 @@
 package io.whatnot.core.wire;
 
+import io.whatnot.core.grpc.GrpcChannel;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -162,13 +163,12 @@ public final class Endpoints {
     }
 
     /**
-     * The gRPC channel target for an endpoint. Escapes brackets and the percent sign before a zone.
+     * Returns a channel to an endpoint, without connecting.
      *
-     * @throws IllegalArgumentException if the endpoint is invalid. gRPC would detect this later, and leak the threads
-     *     that it has started by then
+     * @throws IllegalArgumentException if the endpoint is invalid
      */
-    public static String target(String endpoint) {
-        return "dns:///"
-                + checked(endpoint).replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
+    public static GrpcChannel channel(String endpoint, GrpcChannel.Options options) {
+        String canonical = checked(endpoint);
+        return new GrpcChannel(host(canonical), port(canonical), options);
     }
 }

@@ -1,11 +1,13 @@
 package io.whatnot.core.wire;
 
-import io.grpc.Status;
+import io.whatnot.core.grpc.Code;
+import io.whatnot.core.grpc.Status;
 import io.whatnot.core.wire.StreamFailure.Kind;
 import io.whatnot.core.wire.StreamFailure.Reason;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -15,14 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates gRPC failures into messages for users of a client, who may not know gRPC. */
 public final class GrpcFailures {
-    /** Matches gRPC's own descriptions of a broken connection. Other descriptions come from the remote node. */
-    private static final Pattern BROKEN = Pattern.compile(
-            "io exception|http/?2|goaway|rst_stream|channel|network closed|end of stream|keepalive",
-            Pattern.CASE_INSENSITIVE);
-
-    /** gRPC's description of a connection that just closed: the node died, or its TLS port got plain text. */
-    private static final String CLOSED = "Network closed for unknown reason";
-
     /** A TLS port's reply to plain text, as the HTTP/2 library reports it: record type 21, version 3. */
     private static final Pattern TLS_ALERT = Pattern.compile("first 5 bytes: 1503");
 
@@ -40,17 +34,19 @@ public final class GrpcFailures {
 
     /** The kind and the message of the failure of a call. */
     public static StreamFailure of(Throwable error) {
-        Status status = Status.fromThrowable(error);
-        if (status.getCause() != null
-                && TooManyConnections.isQuotedIn(
-                        String.valueOf(status.getCause().getMessage()))) {
+        return of(Status.of(error));
+    }
+
+    static StreamFailure of(Status status) {
+        if (status.cause() != null
+                && TooManyConnections.isQuotedIn(String.valueOf(status.cause().getMessage()))) {
             return new StreamFailure(
                     Kind.REFUSED,
                     "it has as many connections as its setting connectionsMax allows. Share one client in each process, or raise"
                             + " that limit");
         }
         Explanation why = explain(status);
-        return new StreamFailure(kind(status.getCode()), why.reason, why.message);
+        return new StreamFailure(kind(status.code()), why.reason, why.message);
     }
 
     private record Explanation(Reason reason, String message) {
@@ -61,7 +57,7 @@ public final class GrpcFailures {
         }
     }
 
-    static Kind kind(Status.Code code) {
+    private static Kind kind(Code code) {
         return switch (code) {
             case FAILED_PRECONDITION, UNIMPLEMENTED, PERMISSION_DENIED -> Kind.REFUSED;
             case UNAUTHENTICATED -> Kind.UNAUTHENTICATED;
@@ -72,7 +68,7 @@ public final class GrpcFailures {
     }
 
     private static Explanation explain(Status status) {
-        return switch (status.getCode()) {
+        return switch (status.code()) {
             case UNIMPLEMENTED ->
                 new Explanation(
                         "this port serves another protocol: clients need a node's client port, and other nodes need its raft port");
@@ -83,29 +79,25 @@ public final class GrpcFailures {
     }
 
     private static Explanation explainConnection(Status status) {
-        for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+        for (Throwable cause = status.cause(); cause != null; cause = cause.getCause()) {
             Explanation known = knownCause(cause);
             if (known != null) {
                 return known;
             }
         }
-        String description = status.getDescription();
-        if (CLOSED.equals(description)) {
-            return new Explanation(
-                    "it closed the connection: it may have stopped, or it uses TLS and this client does not");
-        }
-        if (description == null || BROKEN.matcher(description).find()) {
-            return Explanation.BROKE;
-        }
-        return description.startsWith("Unable to resolve host")
-                ? new Explanation("the host name is unknown")
-                : description.lines().findFirst().map(Explanation::new).orElse(Explanation.BROKE);
+        return status.cause() != null
+                ? Explanation.BROKE
+                : status.text().lines().findFirst().map(Explanation::new).orElse(Explanation.BROKE);
     }
 
     private static @Nullable Explanation knownCause(Throwable cause) {
         String text = String.valueOf(cause.getMessage());
         if (cause instanceof UnknownHostException) {
             return new Explanation("the host name is unknown");
+        }
+        if (cause instanceof ClosedChannelException) {
+            return new Explanation(
+                    "it closed the connection: it may have stopped, or it uses TLS and this client does not");
         }
         if (cause instanceof NoRouteToHostException) {
             return new Explanation("there is no network route to the host");
@@ -134,7 +126,7 @@ public final class GrpcFailures {
                             + SAME_SECRET
                             + ". Instances with a database and no secret accept only the certificates in their table");
         }
-        // Match Netty's exceptions by name, because this module does not depend on Netty.
+        // Match Netty's exceptions by name, because this package does not depend on Netty.
         return switch (cause.getClass().getSimpleName()) {
             case "NotSslRecordException" ->
                 new Explanation(Reason.TLS_DIFFERS, "this port does not use TLS: connect without it" + SAME_SECRET);

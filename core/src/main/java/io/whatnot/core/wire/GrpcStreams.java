@@ -1,134 +1,105 @@
 package io.whatnot.core.wire;
 
-import io.grpc.Context;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.CallStreamObserver;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientResponseObserver;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.whatnot.core.grpc.Call;
+import io.whatnot.core.grpc.ClientCall;
+import io.whatnot.core.grpc.Code;
+import io.whatnot.core.grpc.GrpcChannel;
+import io.whatnot.core.grpc.Messages;
+import io.whatnot.core.grpc.ServerCall;
+import io.whatnot.core.grpc.Status;
+import io.whatnot.core.grpc.StatusException;
 import io.whatnot.core.wire.StreamFailure.Kind;
+import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts gRPC streams to frame streams. */
+/** Makes frame streams of gRPC's calls. */
 public final class GrpcStreams {
+    /** Makes a frame of a message, or refuses the message. */
+    public interface Decoder<T> {
+        T decode(ByteString message) throws StatusException;
+    }
+
+    static { // a class that is first used while the heap is full stays unusable, and then no stream could end
+        GrpcFailures.of(new Status(Code.UNAVAILABLE, "", new IOException()));
+    }
+
     private GrpcStreams() {}
 
     /**
-     * The client's end: {@code call} starts the call with the observer that it is given.
+     * The client's end.
      *
-     * <p>The stream does not end with the gRPC call that this thread may be serving: a node opens its stream to the leader
-     * while it serves one client, and all its clients use it.
-     *
-     * @param callingLoop returns the current thread's event loop, or null if it has none
+     * @param start must start or cancel the call, at once or later
+     * @param explained may add to the reason why the stream has ended
      */
-    public static <Q, P> FrameStream<Q> client(
-            Consumer<ClientResponseObserver<Q, P>> call,
+    public static <Q extends MessageLite, P> FrameStream<Q> client(
+            GrpcChannel channel,
+            String method,
+            Parser<P> replies,
             FrameListener<P> listener,
-            Supplier<@Nullable Executor> callingLoop) {
-        Receiver<Q, P> receiver = new Receiver<>(listener, callingLoop);
-        Leftovers.runWithoutThreadLocals(() -> Context.ROOT.run(() -> call.accept(receiver)));
-        return receiver.sender();
+            Consumer<ClientCall> start,
+            UnaryOperator<StreamFailure> explained) {
+        ClientCall call = channel.newCall(method, new Call.Listener() {
+            @Override
+            public void message(ByteString message) throws StatusException {
+                listener.frame(Messages.parse(replies, message));
+            }
+
+            @Override
+            public void ready() {
+                listener.ready();
+            }
+
+            @Override
+            public void closed(Status status) {
+                listener.closed(explained.apply(status.isOk() ? StreamFailure.CLOSED : GrpcFailures.of(status)));
+            }
+        });
+        start.accept(call);
+        return new Sender<>(call) {
+            @Override
+            public void close() {
+                call.halfClose();
+            }
+
+            @Override
+            public void fail(StreamFailure why) {
+                call.cancel(new Status(Code.CANCELLED, why.message()));
+            }
+        };
     }
 
     /**
-     * The server's end: {@code open} receives the response stream and returns the request listener. Must be called on
-     * the connection's event loop.
+     * The server's end.
      *
-     * @param callingLoop returns the current thread's event loop, or null if it has none
-     * @param disconnect closes the connection. Otherwise gRPC would buffer unread data until the client reads it
-     * @return the observer to which gRPC passes the client's frames
+     * @param open receives the stream of replies, and returns the listener for the requests
+     * @param broken called if the client sends what can't be read
      */
-    public static <Q, P> StreamObserver<Q> server(
-            StreamObserver<P> responses,
-            Function<FrameStream<P>, FrameListener<Q>> open,
-            Supplier<@Nullable Executor> callingLoop,
-            Runnable disconnect) {
-        ServerCallStreamObserver<P> call = (ServerCallStreamObserver<P>) responses;
-        Sender<P> sender = new Sender<>(call);
-        sender.eventLoop = callingLoop.get();
-        FrameListener<Q> listener = open.apply(sender);
-        AtomicBoolean over = new AtomicBoolean();
-        // gRPC reports the end of a call only after the client has read it. An evicted client may never read it.
-        sender.onFailing(why -> {
-            if (over.compareAndSet(false, true)) {
-                listener.closed(why);
-            }
-            if (why.kind() == Kind.TOO_SLOW) {
-                disconnect.run();
-            }
-        });
-        call.setOnReadyHandler(() -> {
-            if (!over.get()) {
-                listener.ready();
-            }
-        });
-        Runnable gone = () -> {
-            if (over.compareAndSet(false, true)) {
-                sender.stop();
-                listener.closed(new StreamFailure(Kind.UNREACHABLE, "the client is gone"));
-            }
-        };
-        call.setOnCancelHandler(gone);
-        call.setOnCloseHandler(gone);
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(Q frame) {
-                if (!over.get()) {
-                    listener.frame(frame);
-                }
-            }
-
-            @Override
-            public void onError(Throwable error) {
-                if (over.compareAndSet(false, true)) {
-                    sender.stop();
-                    listener.closed(GrpcFailures.of(error));
-                }
-            }
-
-            @Override
-            public void onCompleted() {
-                if (over.compareAndSet(false, true)) {
-                    sender.close();
-                    listener.closed(StreamFailure.CLOSED);
-                }
-            }
-        };
+    public static <Q, P extends MessageLite> ServerCall.Listener server(
+            ServerCall call, Decoder<Q> requests, Function<FrameStream<P>, FrameListener<Q>> open, Runnable broken) {
+        Served<Q, P> served = new Served<>(call, requests, broken);
+        served.listener = open.apply(served);
+        return served;
     }
 
-    private static StatusRuntimeException status(StreamFailure why) {
-        Status status = switch (why.kind()) {
-            case CLOSED, UNREACHABLE -> Status.UNAVAILABLE;
-            case REFUSED -> Status.FAILED_PRECONDITION;
-            case UNAUTHENTICATED -> Status.UNAUTHENTICATED;
-            case PROTOCOL -> Status.INVALID_ARGUMENT;
-            case TOO_SLOW -> Status.ABORTED;
-        };
-        return status.withDescription(why.message()).asRuntimeException();
-    }
+    private abstract static class Sender<T extends MessageLite> implements FrameStream<T> {
+        private final Call call;
 
-    private static final class Sender<T> implements FrameStream<T> {
-        private final CallStreamObserver<T> call;
-        private final ReentrantLock lock = new ReentrantLock();
-        private boolean stopped;
-        private volatile Consumer<StreamFailure> failing = why -> {};
-        private volatile @Nullable Executor eventLoop;
-
-        Sender(CallStreamObserver<T> call) {
+        Sender(Call call) {
             this.call = call;
         }
 
         @Override
-        public @Nullable Executor eventLoop() {
-            return eventLoop;
+        public Executor eventLoop() {
+            return call.executor();
         }
 
         @Override
@@ -138,91 +109,93 @@ public final class GrpcStreams {
 
         @Override
         public void send(T frame) {
-            unlessStopped(false, () -> call.onNext(frame));
+            call.send(frame);
+        }
+    }
+
+    private static final class Served<Q, P extends MessageLite> extends Sender<P> implements ServerCall.Listener {
+        private final ServerCall call;
+        private final Decoder<Q> requests;
+        private final Runnable broken;
+        private final AtomicBoolean isOver = new AtomicBoolean();
+
+        /** Null while the stream is being opened. */
+        private volatile @Nullable FrameListener<Q> listener;
+
+        Served(ServerCall call, Decoder<Q> requests, Runnable broken) {
+            super(call);
+            this.call = call;
+            this.requests = requests;
+            this.broken = broken;
         }
 
         @Override
         public void close() {
-            unlessStopped(true, call::onCompleted);
+            call.end(Status.OK);
         }
 
+        /** It does not wait until the status has left, because an evicted client may never read it. */
         @Override
         public void fail(StreamFailure why) {
-            unlessStopped(true, () -> {
-                if (call instanceof ClientCallStreamObserver<T> client) {
-                    client.cancel(why.message(), status(why));
-                } else {
-                    call.onError(status(why));
-                }
-            });
-            failing.accept(why);
-        }
-
-        void onFailing(Consumer<StreamFailure> told) {
-            failing = told;
-        }
-
-        /** Marks the call as ended by the peer or the transport. */
-        void stop() {
-            unlessStopped(true, () -> {});
-        }
-
-        /** Guards the call: sending on an ended call throws, and another thread may close it at any time. */
-        private void unlessStopped(boolean stops, Runnable action) {
-            lock.lock();
-            try {
-                if (!stopped) {
-                    stopped = stops;
-                    Leftovers.runWithoutThreadLocals(action);
-                }
-            } finally {
-                lock.unlock();
+            Code code = switch (why.kind()) {
+                case CLOSED, UNREACHABLE -> Code.UNAVAILABLE;
+                case REFUSED -> Code.FAILED_PRECONDITION;
+                case UNAUTHENTICATED -> Code.UNAUTHENTICATED;
+                case PROTOCOL -> Code.INVALID_ARGUMENT;
+                case TOO_SLOW -> Code.ABORTED;
+            };
+            call.end(new Status(code, why.message()));
+            tellClosed(why);
+            if (why.kind() == Kind.TOO_SLOW) { // this frees what it has not read
+                call.disconnect();
             }
         }
-    }
 
-    private static final class Receiver<Q, P> implements ClientResponseObserver<Q, P> {
-        private final FrameListener<P> listener;
-        private final Supplier<@Nullable Executor> callingLoop;
-        private @Nullable Sender<Q> sender;
-
-        Receiver(FrameListener<P> listener, Supplier<@Nullable Executor> callingLoop) {
-            this.listener = listener;
-            this.callingLoop = callingLoop;
-        }
-
-        Sender<Q> sender() {
-            if (sender == null) {
-                throw new IllegalStateException("the call was not started");
+        @Override
+        public void message(ByteString message) throws StatusException {
+            if (!isOver.get()) {
+                Objects.requireNonNull(listener).frame(requests.decode(message));
             }
-            return sender;
         }
 
         @Override
-        public void beforeStart(ClientCallStreamObserver<Q> call) {
-            sender = new Sender<>(call);
-            call.setOnReadyHandler(listener::ready);
-        }
-
-        @Override
-        public void onNext(P frame) {
-            Sender<Q> back = sender();
-            if (back.eventLoop == null) { // frames come on the event loop of the connection, which may be new
-                back.eventLoop = callingLoop.get();
+        public void ready() {
+            if (!isOver.get()) {
+                Objects.requireNonNull(listener).ready();
             }
-            listener.frame(frame);
         }
 
         @Override
-        public void onError(Throwable error) {
-            sender().stop();
-            listener.closed(GrpcFailures.of(error));
+        public void requestsEnded() {
+            close();
+            tellClosed(StreamFailure.CLOSED);
         }
 
         @Override
-        public void onCompleted() {
-            sender().stop();
-            listener.closed(StreamFailure.CLOSED);
+        public void invalid(Status why) {
+            broken.run();
+            call.end(why);
+            tellClosed(GrpcFailures.of(why));
+        }
+
+        @Override
+        public void closed(Status status) {
+            tellClosed(new StreamFailure(Kind.UNREACHABLE, "the client is gone"));
+        }
+
+        private void tellClosed(StreamFailure why) {
+            FrameListener<Q> known = listener;
+            if (known == null) {
+                call.executor().execute(() -> tellClosedIfOpened(why));
+            } else if (isOver.compareAndSet(false, true)) {
+                known.closed(why);
+            }
+        }
+
+        private void tellClosedIfOpened(StreamFailure why) {
+            if (listener != null) {
+                tellClosed(why);
+            }
         }
     }
 }

@@ -1,100 +1,78 @@
 package io.whatnot.core.wire;
 
-import io.grpc.Context;
-import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.whatnot.core.grpc.ConnectionLimits;
+import io.whatnot.core.grpc.GrpcChannel;
+import io.whatnot.core.grpc.UnaryReply;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.protocol.v1.WhatnotGrpc;
-import io.whatnot.core.time.Scheduler;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A wire over gRPC, with one channel per endpoint. The caller supplies the channel factory. */
 public final class GrpcWire implements Wire {
+    /** The largest frame that a node sends. */
+    public static final int FRAME_BYTES_MAX = 16 << 20;
+
+    /** For all connections to nodes. Nodes of 0.7 permit a ping a second. */
+    public static final ConnectionLimits LIMITS =
+            new ConnectionLimits(0, 4 << 20, 8 << 10, FRAME_BYTES_MAX, 10_000, TimeUnit.MINUTES.toMillis(30));
+
     /** The deadline of a status call. The caller may time out earlier. */
     private static final long STATUS_MILLIS_MAX = 60_000;
 
     /** If a connection answers no probe in this time, a status call is repeated on a new connection. */
     private static final long STATUS_SILENT_MILLIS = 1_000;
 
-    private final Function<String, NodeChannel> open;
-    private final Supplier<@Nullable Executor> callingLoop;
+    private final Function<String, GrpcChannel> open;
     private final @Nullable Tokens tokens;
+
     /** Adds to a failure what only the owner of the connections knows. */
     private final UnaryOperator<StreamFailure> explained;
 
-    private final Map<String, NodeChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, GrpcChannel> channels = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /**
-     * Creates a wire that uses the caller's channels.
-     *
-     * @param connect opens a channel on which gRPC calls back without changing threads
-     * @param callingLoop returns the current thread's event loop, or null if it has none
-     */
-    public GrpcWire(Function<String, ManagedChannel> connect, Supplier<@Nullable Executor> callingLoop) {
-        this(connect, callingLoop, null, UnaryOperator.identity());
+    /** Creates a wire that gets its channel to each endpoint from the function. */
+    public GrpcWire(Function<String, GrpcChannel> open) {
+        this(open, null, UnaryOperator.identity());
     }
 
     /** Creates a wire that sends a token with each call. */
     public GrpcWire(
-            Function<String, ManagedChannel> connect,
-            Supplier<@Nullable Executor> callingLoop,
-            @Nullable Tokens tokens,
-            UnaryOperator<StreamFailure> explained) {
-        this(
-                tokens,
-                endpoint -> NodeChannel.unchecked(() -> connect.apply(endpoint), System::nanoTime),
-                callingLoop,
-                explained);
-    }
-
-    GrpcWire(
-            @Nullable Tokens tokens,
-            Function<String, NodeChannel> open,
-            Supplier<@Nullable Executor> callingLoop,
-            UnaryOperator<StreamFailure> explained) {
-        this.explained = explained;
+            Function<String, GrpcChannel> open, @Nullable Tokens tokens, UnaryOperator<StreamFailure> explained) {
         this.open = open;
-        this.callingLoop = callingLoop;
         this.tokens = tokens;
-    }
-
-    /** Returns a node's wire to the other nodes. It ends the streams of a dead connection by itself. */
-    public static GrpcWire checked(
-            Function<String, ManagedChannel> connect, Supplier<@Nullable Executor> callingLoop, Scheduler scheduler) {
-        return new GrpcWire(
-                null,
-                endpoint -> NodeChannel.checked(() -> connect.apply(endpoint), scheduler, () -> {}),
-                callingLoop,
-                UnaryOperator.identity());
+        this.explained = explained;
     }
 
     @Override
     public FrameStream<V1.ControlFrame> control(String endpoint, FrameListener<V1.ControlReply> listener) {
-        NodeChannel channel = channel(endpoint);
-        Bearer bearer = bearer(channel);
-        return GrpcStreams.client(stub(channel, bearer)::control, judging(bearer, listener), callingLoop);
+        return stream(endpoint, Methods.CONTROL, V1.ControlReply.parser(), listener);
     }
 
     @Override
     public FrameStream<V1.WatchFrame> watch(String endpoint, FrameListener<V1.WatchReply> listener) {
-        NodeChannel channel = channel(endpoint);
-        Bearer bearer = bearer(channel);
-        return GrpcStreams.client(stub(channel, bearer)::watch, judging(bearer, listener), callingLoop);
+        return stream(endpoint, Methods.WATCH, V1.WatchReply.parser(), listener);
+    }
+
+    private <Q extends MessageLite, P> FrameStream<Q> stream(
+            String endpoint, String method, Parser<P> replies, FrameListener<P> listener) {
+        GrpcChannel channel = channel(endpoint);
+        Bearer bearer = new Bearer(tokens, channel);
+        return GrpcStreams.client(
+                channel, method, replies, listener, bearer::start, why -> bearer.judged(explained.apply(why)));
     }
 
     @Override
     public CompletableFuture<V1.StatusReply> status(String endpoint) {
         CompletableFuture<V1.StatusReply> reply = new CompletableFuture<>();
-        NodeChannel channel = channel(endpoint);
+        GrpcChannel channel = channel(endpoint);
         channel.ifSilent(STATUS_SILENT_MILLIS, () -> {
             if (!reply.isDone()) {
                 channel.replaceConnection();
@@ -105,56 +83,36 @@ public final class GrpcWire implements Wire {
         return reply;
     }
 
-    private void askForStatus(NodeChannel channel, CompletableFuture<V1.StatusReply> reply) {
-        Bearer bearer = bearer(channel);
-        WhatnotGrpc.WhatnotStub stub =
-                stub(channel, bearer).withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS);
-        StreamObserver<V1.StatusReply> observer = new StreamObserver<>() {
-            @Override
-            public void onNext(V1.StatusReply value) {
-                reply.complete(value);
-            }
-
-            @Override
-            public void onError(Throwable error) {
-                reply.completeExceptionally(new IllegalStateException(
-                        explained.apply(GrpcFailures.of(error)).message(), error));
-            }
-
-            @Override
-            public void onCompleted() {
-                reply.completeExceptionally(new IllegalStateException("the node sent no status"));
-            }
-        };
-        Leftovers.runWithoutThreadLocals(
-                () -> Context.ROOT.run(() -> stub.status(V1.StatusRequest.getDefaultInstance(), observer)));
+    private void askForStatus(GrpcChannel channel, CompletableFuture<V1.StatusReply> reply) {
+        var _ = call(
+                        channel,
+                        Methods.STATUS,
+                        V1.StatusRequest.getDefaultInstance(),
+                        V1.StatusReply.parser(),
+                        STATUS_MILLIS_MAX)
+                .whenComplete((status, failure) -> {
+                    if (failure == null) {
+                        reply.complete(status);
+                    } else {
+                        reply.completeExceptionally(new IllegalStateException(
+                                explained.apply(GrpcFailures.of(failure)).message(), failure));
+                    }
+                });
     }
 
     @Override
     public CompletableFuture<V1.FoundReply> found(String endpoint, long timeoutMillis) {
-        CompletableFuture<V1.FoundReply> reply = new CompletableFuture<>();
-        NodeChannel channel = channel(endpoint);
-        WhatnotGrpc.WhatnotStub stub =
-                stub(channel, bearer(channel)).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
-        StreamObserver<V1.FoundReply> observer = new StreamObserver<>() {
-            @Override
-            public void onNext(V1.FoundReply value) {
-                reply.complete(value);
-            }
+        return call(
+                channel(endpoint),
+                Methods.FOUND,
+                V1.FoundRequest.getDefaultInstance(),
+                V1.FoundReply.parser(),
+                timeoutMillis);
+    }
 
-            @Override
-            public void onError(Throwable error) {
-                reply.completeExceptionally(error);
-            }
-
-            @Override
-            public void onCompleted() {
-                reply.completeExceptionally(new IllegalStateException("the node sent no answer"));
-            }
-        };
-        Leftovers.runWithoutThreadLocals(
-                () -> Context.ROOT.run(() -> stub.found(V1.FoundRequest.getDefaultInstance(), observer)));
-        return reply;
+    private <P> CompletableFuture<P> call(
+            GrpcChannel channel, String method, MessageLite request, Parser<P> replies, long millis) {
+        return UnaryReply.call(channel, method, request, replies, millis, new Bearer(tokens, channel)::start);
     }
 
     @Override
@@ -164,26 +122,17 @@ public final class GrpcWire implements Wire {
 
     @Override
     public void replaceConnection(String endpoint) {
-        NodeChannel channel = channels.get(endpoint);
+        GrpcChannel channel = channels.get(endpoint);
         if (channel != null) {
             channel.replaceConnection();
         }
     }
 
-    private @Nullable Bearer bearer(NodeChannel channel) {
-        return tokens == null ? null : new Bearer(tokens, channel);
-    }
-
-    private static WhatnotGrpc.WhatnotStub stub(NodeChannel channel, @Nullable Bearer bearer) {
-        WhatnotGrpc.WhatnotStub stub = WhatnotGrpc.newStub(channel);
-        return bearer == null ? stub : stub.withCallCredentials(bearer);
-    }
-
-    private NodeChannel channel(String endpoint) {
+    private GrpcChannel channel(String endpoint) {
         if (!channels.containsKey(endpoint)) {
             closeAbandoned();
         }
-        NodeChannel channel = channels.computeIfAbsent(endpoint, open);
+        GrpcChannel channel = channels.computeIfAbsent(endpoint, open);
         if (closed) {
             channel.close();
         }
@@ -199,30 +148,9 @@ public final class GrpcWire implements Wire {
         });
     }
 
-    /** Lets the bearer, if any, decide whether a new token may help after a stream has ended. */
-    private <T> FrameListener<T> judging(@Nullable Bearer bearer, FrameListener<T> listener) {
-        return new FrameListener<>() {
-            @Override
-            public void frame(T frame) {
-                listener.frame(frame);
-            }
-
-            @Override
-            public void ready() {
-                listener.ready();
-            }
-
-            @Override
-            public void closed(StreamFailure why) {
-                StreamFailure whole = explained.apply(why);
-                listener.closed(bearer == null ? whole : bearer.judged(whole));
-            }
-        };
-    }
-
     @Override
     public void close() {
         closed = true;
-        channels.values().forEach(NodeChannel::close);
+        channels.values().forEach(GrpcChannel::close);
     }
 }

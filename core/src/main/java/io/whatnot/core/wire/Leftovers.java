@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * loader by a soft reference, so it may collect it only when memory is short.
  */
 public final class Leftovers {
-    /** Netty's methods, by reflection, because this module does not depend on Netty. */
+    /** Netty's methods, by reflection, because this package does not depend on Netty. */
     private record ThreadLocals(Method ofThisThread, Method removeAll) {}
 
     static {

@@ -1,5 +1,6 @@
 package io.whatnot.core.wire;
 
+import io.whatnot.core.grpc.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -27,8 +28,8 @@ public final class Outbox<I, F> {
     /** The approximate maximum size of a frame, in bytes. */
     private static final int BYTES_MAX = 256 << 10;
 
-    /** With fewer bytes than this in flight, gRPC never reports that it has sent them. */
-    private static final int TOLD_FROM_BYTES = 32 << 10;
+    /** With fewer bytes than this in flight, the transport never reports that it has sent them. */
+    private static final int TOLD_FROM_BYTES = Call.READY_BELOW_BYTES;
 
     /** The number of frames to send before yielding to other streams of the event loop. */
     private static final int TURN = 64;

@@ -15,9 +15,6 @@ public final class Relocation {
     public static void configureNetty() {
         if (isActive()) {
             Map.of(
-                            // gRPC would add a second pool of buffers, with megabytes for each event loop.
-                            "io.grpc.netty.useCustomAllocator",
-                            "false",
                             "io.netty.jfr.enabled",
                             "false",
                             "io.netty.leakDetection.level",

@@ -33,10 +33,6 @@ final class SecretTrust extends X509ExtendedTrustManager {
         this.others = others;
     }
 
-    boolean hasList() {
-        return others != null;
-    }
-
     /** The start of the SHA-256 fingerprint. It tells secrets apart, and reveals nothing: each handshake shows the certificate. */
     static String fingerprint(X509Certificate certificate) {
         try {

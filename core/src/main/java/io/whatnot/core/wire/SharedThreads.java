@@ -52,7 +52,7 @@ public final class SharedThreads {
         return new SharedThreads();
     }
 
-    /** For the blocking work of gRPC's channels. Its own pool outlives the last channel by a second. */
+    /** For the lookups of names, which block. */
     public static Executor resolvers() {
         return RESOLVERS;
     }

@@ -1,21 +1,10 @@
 package io.whatnot.core.wire;
 
-import io.grpc.ChannelCredentials;
-import io.grpc.ServerCredentials;
-import io.grpc.TlsChannelCredentials;
-import io.grpc.TlsServerCredentials;
-import io.grpc.TlsServerCredentials.ClientAuth;
-import io.grpc.util.AdvancedTlsX509KeyManager;
-import io.grpc.util.AdvancedTlsX509TrustManager;
-import io.grpc.util.AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier;
-import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
+import io.whatnot.core.grpc.TlsCredentials;
 import io.whatnot.core.wire.StreamFailure.Kind;
 import io.whatnot.core.wire.StreamFailure.Reason;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -23,21 +12,23 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The PEM files that a process uses for TLS: its own certificate with its key, and the authorities whose certificates it accepts.
- * The files are checked every ten seconds. New connections use what has changed; open connections stay as they are. gRPC's own
- * reloading would take a new certificate with the old key, in the middle of a rotation, and reads fewer forms of keys.
+ * The files are checked every ten seconds. New connections use what has changed; open connections stay as they are.
  *
  * <p>A certificate of a node has the name {@code urn:whatnot:node:CLUSTER} among its subject alternative names, of type URI. Nodes
  * accept no other certificate from each other, so that the certificate of a client does not let it in as a node.
@@ -53,8 +44,8 @@ public final class TlsFiles implements AutoCloseable {
     /** Only the thread of the checks uses it. */
     private Warned warned = new Warned(Instant.MIN, false);
 
-    private final @Nullable Path authorities;
-    private final @Nullable AdvancedTlsX509KeyManager own;
+    private final Supplier<X509ExtendedTrustManager> authorities;
+    private final @Nullable OwnCertificate own;
     private final ScheduledExecutorService checks;
 
     /** A further demand on the own certificate. A changed certificate that fails it is not used. */
@@ -87,11 +78,10 @@ public final class TlsFiles implements AutoCloseable {
                     "a certificate needs its key, and a key its certificate; name both files");
         }
         this.certificate = certificate;
-        this.authorities = authorities;
         this.checks = checks;
         try {
             own = certificate == null || key == null ? null : identity(certificate, key, rule);
-            trust(Verification.CERTIFICATE_ONLY_VERIFICATION, null); // fail early if the file is invalid
+            this.authorities = authorities(authorities);
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
@@ -118,25 +108,27 @@ public final class TlsFiles implements AutoCloseable {
     }
 
     /** Server credentials for client connections. A client certificate is either optional or required. */
-    public ServerCredentials forClients(boolean certificateRequired) throws IOException {
-        return server(
-                certificateRequired ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL,
-                trust(Verification.CERTIFICATE_ONLY_VERIFICATION, null));
+    public TlsCredentials forClients(boolean certificateRequired) {
+        return credentials(null, certificateRequired);
     }
 
     /** Server credentials that accept only nodes of the given cluster. */
-    public ServerCredentials forNodes(String cluster) throws IOException {
-        return server(ClientAuth.REQUIRE, trust(Verification.CERTIFICATE_ONLY_VERIFICATION, new NodesOnly(cluster)));
+    public TlsCredentials forNodes(String cluster) {
+        return credentials(cluster, true);
     }
 
     /** For a client's connections to nodes: the node's certificate has to name the host that the client connects to. */
-    public ChannelCredentials toHosts() throws IOException {
-        return client(trust(Verification.CERTIFICATE_AND_HOST_NAME_VERIFICATION, null));
+    public TlsCredentials toHosts() {
+        return credentials(null, true);
     }
 
     /** For connections to nodes of the given cluster. The host name is not verified. */
-    public ChannelCredentials toNodes(String cluster) throws IOException {
-        return client(trust(Verification.CERTIFICATE_ONLY_VERIFICATION, new NodesOnly(cluster)));
+    public TlsCredentials toNodes(String cluster) {
+        return credentials(cluster, false);
+    }
+
+    private TlsCredentials credentials(@Nullable String cluster, boolean isStrict) {
+        return new TlsCredentials(own, new AuthorityTrust(authorities, cluster), isStrict, 0);
     }
 
     /** When the certificate in use, or an intermediate one, expires, in milliseconds since 1970; 0 if there is none. */
@@ -148,9 +140,7 @@ public final class TlsFiles implements AutoCloseable {
     }
 
     private Stream<X509Certificate> ownChain() {
-        return own == null
-                ? Stream.empty()
-                : Stream.of(own.getCertificateChain(own.chooseEngineServerAlias(null, null, null)));
+        return own == null ? Stream.empty() : own.chain().stream();
     }
 
     /** Adds what the peer can't say about a failed connection: that the certificate of this process is outside its dates. */
@@ -240,79 +230,40 @@ public final class TlsFiles implements AutoCloseable {
         }
     }
 
-    private ServerCredentials server(ClientAuth clients, AdvancedTlsX509TrustManager trust) {
-        if (own == null) {
-            throw new IllegalStateException("a server needs a certificate");
+    private OwnCertificate identity(Path certificate, Path key, Rule rule) throws IOException {
+        Reader<CertifiedKey> reader = () -> {
+            CertifiedKey read = CertifiedKey.read(certificate, key);
+            rule.check(read.chain().get(0));
+            return read;
+        };
+        List<Long> before = modified(certificate, key);
+        OwnCertificate identity = new OwnCertificate(reader.read());
+        watch(before, reader, identity::replace, certificate, key);
+        return identity;
+    }
+
+    private Supplier<X509ExtendedTrustManager> authorities(@Nullable Path file) throws IOException {
+        List<Long> before = file == null ? List.of() : modified(file);
+        AtomicReference<X509ExtendedTrustManager> trusted = new AtomicReference<>(AuthorityTrust.read(file));
+        if (file != null) {
+            watch(before, () -> AuthorityTrust.read(file), trusted::set, file);
         }
-        return TlsServerCredentials.newBuilder()
-                .keyManager(own)
-                .trustManager(trust)
-                .clientAuth(clients)
-                .build();
+        return () -> Objects.requireNonNull(trusted.get());
     }
 
-    private ChannelCredentials client(AdvancedTlsX509TrustManager trust) {
-        TlsChannelCredentials.Builder credentials =
-                TlsChannelCredentials.newBuilder().trustManager(trust);
-        return (own == null ? credentials : credentials.keyManager(own)).build();
+    private interface Reader<T> {
+        T read() throws IOException;
     }
 
-    private AdvancedTlsX509KeyManager identity(Path certificate, Path key, Rule rule) throws IOException {
-        AdvancedTlsX509KeyManager manager = new AdvancedTlsX509KeyManager();
-        load(
-                () -> {
-                    CertifiedKey read = CertifiedKey.read(certificate, key);
-                    rule.check(read.chain().get(0));
-                    manager.updateIdentityCredentials(read.chain().toArray(X509Certificate[]::new), read.key());
-                },
-                certificate,
-                key);
-        return manager;
-    }
-
-    private AdvancedTlsX509TrustManager trust(
-            Verification verification, @Nullable SslSocketAndEnginePeerVerifier verifier) throws IOException {
-        AdvancedTlsX509TrustManager.Builder builder =
-                AdvancedTlsX509TrustManager.newBuilder().setVerification(verification);
-        if (verifier != null) {
-            builder.setSslSocketAndEnginePeerVerifier(verifier);
-        }
-        try {
-            AdvancedTlsX509TrustManager manager = builder.build();
-            Path file = authorities;
-            if (file == null) {
-                manager.useSystemDefaultTrustCerts();
-            } else {
-                load(() -> trustOnly(manager, file), file);
-            }
-            return manager;
-        } catch (GeneralSecurityException e) {
-            throw new IOException("the JDK's certificates of authorities can't be read: " + e.getMessage(), e);
-        }
-    }
-
-    private static void trustOnly(AdvancedTlsX509TrustManager manager, Path file) throws IOException {
-        try {
-            manager.updateTrustCredentials(PemFile.certificates(file).toArray(X509Certificate[]::new));
-        } catch (GeneralSecurityException e) {
-            throw new IOException("the certificates in " + file + " can't be used: " + e.getMessage(), e);
-        }
-    }
-
-    private interface Update {
-        void run() throws IOException;
-    }
-
-    /** Loads the files now, and when one changes. If that fails, as on a half-written file, the next check retries. */
-    private void load(Update update, Path... files) throws IOException {
-        AtomicReference<List<Long>> loaded = new AtomicReference<>(modified(files));
-        update.run();
+    /** Reads the files again when one changes. If that fails, as on a half-written file, the next check retries. */
+    private <T> void watch(List<Long> before, Reader<T> reader, Consumer<T> use, Path... files) {
+        AtomicReference<List<Long>> loaded = new AtomicReference<>(before);
         checks.scheduleWithFixedDelay(
                 () -> {
                     try {
                         List<Long> now = modified(files);
                         if (!now.equals(loaded.get())) {
-                            update.run();
+                            use.accept(reader.read());
                             loaded.set(now);
                             LOG.info("{} was read again", files[0]);
                         }
@@ -330,29 +281,5 @@ public final class TlsFiles implements AutoCloseable {
 
     private static List<Long> modified(Path... files) {
         return Arrays.stream(files).map(file -> file.toFile().lastModified()).toList();
-    }
-
-    /** Accepts only certificates of the cluster's nodes. */
-    private record NodesOnly(String cluster) implements SslSocketAndEnginePeerVerifier {
-        @Override
-        public void verifyPeerCertificate(X509Certificate[] chain, String authType, Socket socket)
-                throws CertificateException {
-            verify(chain);
-        }
-
-        @Override
-        public void verifyPeerCertificate(X509Certificate[] chain, String authType, SSLEngine engine)
-                throws CertificateException {
-            verify(chain);
-        }
-
-        private void verify(X509Certificate[] chain) throws CertificateException {
-            if (!isNode(chain[0], cluster)) {
-                throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal()
-                        + " is not one of a node of cluster \"" + cluster
-                        + "\": its subject alternative names lack the URI "
-                        + nodeName(cluster) + "; it has " + alternativeNames(chain[0]));
-            }
-        }
     }
 }

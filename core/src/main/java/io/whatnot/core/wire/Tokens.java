@@ -1,6 +1,6 @@
 package io.whatnot.core.wire;
 
-import io.grpc.Channel;
+import io.whatnot.core.grpc.GrpcChannel;
 import java.util.concurrent.CompletableFuture;
 
 /** Supplies the tokens with which a client authenticates to nodes. */
@@ -22,7 +22,7 @@ public interface Tokens {
      *
      * @param channel the channel to the called node, which can be used to request a token
      */
-    CompletableFuture<String> next(Channel channel);
+    CompletableFuture<String> next(GrpcChannel channel);
 
     /** Called when a node rejects a token. Returns whether a retry with a new token may succeed. */
     boolean mayDoBetter(String refused);

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * A node's whole answer to a connection beyond its limit: a GOAWAY frame of HTTP/2. No SETTINGS precede it, or gRPC would take the
- * connection for a success, and make the next one without telling its caller. Its error then quotes the first five bytes.
+ * A node's whole answer to a connection beyond its limit: a GOAWAY frame of HTTP/2. No SETTINGS precede it, or a client would take the
+ * connection for a success, and make the next one without telling its caller. Netty's error then quotes the first five bytes.
  */
 public final class TooManyConnections {
     private static final byte[] WHY = "too many connections".getBytes(StandardCharsets.US_ASCII);

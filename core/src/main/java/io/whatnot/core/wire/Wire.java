@@ -1,6 +1,7 @@
 package io.whatnot.core.wire;
 
-import io.grpc.Status;
+import io.whatnot.core.grpc.Code;
+import io.whatnot.core.grpc.StatusException;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,9 +16,9 @@ public interface Wire extends AutoCloseable {
     /** Asks a node for its status. */
     CompletableFuture<V1.StatusReply> status(String endpoint);
 
-    /** Makes the call {@code Found} once. The future fails with gRPC's status. */
+    /** Makes the call {@code Found} once. The future fails with a {@link StatusException}. */
     default CompletableFuture<V1.FoundReply> found(String endpoint, long timeoutMillis) {
-        return CompletableFuture.failedFuture(Status.UNIMPLEMENTED.asException());
+        return CompletableFuture.failedFuture(new StatusException(Code.UNIMPLEMENTED, "this wire has no such call"));
     }
 
     /** Connects to a node ahead of the need, or keeps that connection for half a minute or more. Does not block. */

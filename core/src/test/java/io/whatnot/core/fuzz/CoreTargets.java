@@ -3,6 +3,7 @@ package io.whatnot.core.fuzz;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.whatnot.core.engine.EngineTargets;
+import io.whatnot.core.grpc.GrpcTargets;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.PathException;
@@ -21,7 +22,6 @@ import io.whatnot.core.state.State;
 import io.whatnot.core.state.UnsupportedLevelException;
 import io.whatnot.core.state.image.ImageReader;
 import io.whatnot.core.state.image.ImageWriter;
-import io.whatnot.core.wire.plain.PlainTargets;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -66,8 +66,9 @@ public final class CoreTargets implements FuzzTargets {
         targets.put("image", CoreTargets::image);
         targets.put("control-stream", EngineTargets::control);
         targets.put("watch-stream", EngineTargets::watch);
-        targets.put("plain-frames", PlainTargets::frames);
-        targets.put("plain-offer", PlainTargets::offer);
+        targets.put("grpc-client", GrpcTargets::client);
+        targets.put("grpc-messages", GrpcTargets::stream);
+        targets.put("grpc-server", GrpcTargets::server);
         return targets;
     }
 

@@ -157,14 +157,14 @@ class CommandTest {
     // ---- leases
 
     @Test
-    void aLeaseHas1To16Targets() {
+    void aLeaseHas1To256Targets() {
         List<Target> most =
-                IntStream.range(0, 16).mapToObj(i -> Target.element("/" + i)).toList();
+                IntStream.range(0, 256).mapToObj(i -> Target.element("/" + i)).toList();
         List<Target> more =
-                IntStream.range(0, 17).mapToObj(i -> Target.element("/" + i)).toList();
-        assertThat(acquire("n", most, 0, 0, "").targets()).hasSize(16);
+                IntStream.range(0, 257).mapToObj(i -> Target.element("/" + i)).toList();
+        assertThat(acquire("n", most, 0, 0, "").targets()).hasSize(256);
         refused("number of targets is 0", () -> acquire("n", List.of(), 0, 0, ""));
-        refused("number of targets is 17", () -> acquire("n", more, 0, 0, ""));
+        refused("has 257 targets", () -> acquire("n", more, 0, 0, ""));
     }
 
     @Test

@@ -163,7 +163,7 @@ class OldRequestsTest {
         AbsolutePath deepest = AbsolutePath.parse("/a".repeat(AbsolutePath.DEPTH_MAX));
         String namespace = "0" + "_".repeat(63);
         Value value = Value.of(new byte[] {0}, "t".repeat(Value.CONTENT_TYPE_MAX));
-        List<Target> targets = IntStream.range(0, LeaseCommand.TARGETS_MAX)
+        List<Target> targets = IntStream.range(0, LeaseCommand.NARROW_TARGETS_MAX)
                 .mapToObj(i -> new Target(AbsolutePath.parse("/" + i), Scope.PREFIX, Mode.SHARED))
                 .toList();
         long most = Long.MAX_VALUE;

@@ -112,6 +112,6 @@ class SessionTraceTest {
         assertThatThrownBy(() -> new Query.SessionTrace(1, -1, 1)).hasMessageContaining("after is -1");
         assertThatThrownBy(() -> new Query.SessionTrace(1, 0, 0)).hasMessageContaining("limit is 0");
         assertThatThrownBy(() -> new Query.SessionTrace(1, 0, 1_001)).hasMessageContaining("limit is 1001");
-        assertThat(LeaseCommand.TARGETS_MAX).isEqualTo(16); // what the bytes of a page are reckoned by
+        assertThat(LeaseCommand.TARGET_BYTES_MAX).isEqualTo(16 * 4_096); // what the bytes of a page are reckoned by
     }
 }

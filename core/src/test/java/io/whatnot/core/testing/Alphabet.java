@@ -87,7 +87,7 @@ public final class Alphabet {
     /** Targets of different paths. */
     public List<Target> targets() {
         Map<AbsolutePath, Target> targets = new TreeMap<>();
-        int count = oneIn(200) ? LeaseCommand.TARGETS_MAX : 1 + random.nextInt(targetsMax);
+        int count = oneIn(200) ? LeaseCommand.NARROW_TARGETS_MAX : 1 + random.nextInt(targetsMax);
         for (int i = 0; i < count; i++) {
             Target target = new Target(
                     path(),

@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.TlsChannelCredentials;
-import io.grpc.TlsServerCredentials;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
@@ -128,14 +127,9 @@ final class ClusterSecretTest {
 
     /** Shows the certificate of one secret to a process with the other. */
     private static void show(String shown, String trusting) throws CertificateException {
-        X509KeyManager keys = (X509KeyManager)
-                ((TlsChannelCredentials) ClusterSecret.parse(shown).toNodes())
-                        .getKeyManagers()
-                        .get(0);
-        X509TrustManager trust = (X509TrustManager)
-                ((TlsServerCredentials) ClusterSecret.parse(trusting).forPeers())
-                        .getTrustManagers()
-                        .get(0);
+        X509KeyManager keys =
+                Objects.requireNonNull(ClusterSecret.parse(shown).toNodes().identity());
+        X509TrustManager trust = ClusterSecret.parse(trusting).forPeers().trust();
         trust.checkClientTrusted(keys.getCertificateChain(keys.chooseClientAlias(null, null, null)), "EC");
     }
 }

@@ -3,6 +3,7 @@ package io.whatnot.core.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whatnot.core.testing.Wires;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Random;
@@ -127,9 +128,9 @@ class EndpointsTest {
     }
 
     @Test
-    void grpcGetsAnAddressInBracketsEscaped() {
-        assertThat(Endpoints.target("[0::1]:7400")).isEqualTo("dns:///%5B::1%5D:7400");
-        assertThat(Endpoints.target("[fe80::1%eth0]:7400")).isEqualTo("dns:///%5Bfe80::1%25eth0%5D:7400");
-        assertThat(Endpoints.target("n1:7400")).isEqualTo("dns:///n1:7400");
+    void aChannelGetsTheCanonicalAddress() {
+        assertThat(Wires.channel("[0::1]:7400")).hasToString("[::1]:7400");
+        assertThat(Wires.channel("[fe80::1%eth0]:7400")).hasToString("[fe80::1%eth0]:7400");
+        assertThat(Wires.channel("n1:7400")).hasToString("n1:7400");
     }
 }

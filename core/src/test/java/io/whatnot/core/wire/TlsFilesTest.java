@@ -2,7 +2,6 @@ package io.whatnot.core.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.TlsServerCredentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -60,9 +60,8 @@ final class TlsFilesTest {
         checks.forEach(Runnable::run);
     }
 
-    private static X509Certificate shown(TlsFiles files) throws IOException {
-        TlsServerCredentials credentials = (TlsServerCredentials) files.forClients(false);
-        X509KeyManager keys = (X509KeyManager) credentials.getKeyManagers().get(0);
+    private static X509Certificate shown(TlsFiles files) {
+        X509KeyManager keys = Objects.requireNonNull(files.forClients(false).identity());
         return keys.getCertificateChain(keys.chooseServerAlias("EC", null, null))[0];
     }
 

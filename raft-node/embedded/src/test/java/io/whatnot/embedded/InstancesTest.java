@@ -111,6 +111,7 @@ final class InstancesTest {
     }
 
     @Test
+    @Tag("thorough")
     void anInstanceWithoutDataLogsInByPassword() throws Exception {
         NamespaceManager first = start(instance().withAcls("ada"));
         while (running.size() < 7) {

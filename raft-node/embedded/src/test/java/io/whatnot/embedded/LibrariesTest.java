@@ -18,15 +18,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The libraries that an application gets with this module. The tests run with these, and no others of a node. */
 final class LibrariesTest {
     private static final String OF_A_CLIENT = """
-            animal-sniffer-annotations annotations error_prone_annotations failureaccess grpc-api grpc-context grpc-core
-            grpc-netty grpc-protobuf grpc-protobuf-lite grpc-stub grpc-util gson guava j2objc-annotations jackson-core
-            jspecify jsr305 listenablefuture netty-buffer netty-codec-base netty-codec-compression netty-codec-http
-            netty-codec-http2 netty-codec-socks netty-common netty-handler netty-handler-proxy netty-resolver
-            netty-transport netty-transport-native-unix-common perfmark-api proto-google-common-protos protobuf-java
+            jackson-core jspecify netty-buffer netty-codec-base netty-codec-compression netty-codec-http netty-codec-http2
+            netty-common netty-handler netty-resolver netty-transport netty-transport-native-unix-common protobuf-java
             slf4j-api
             """;
     private static final String OF_A_NODE =
-            "asm bolt commons-io commons-lang3 disruptor jctools-core jraft-core metrics-core nimbus-jose-jwt";
+            "asm bolt commons-io commons-lang3 disruptor jctools-core jraft-core jsr305 metrics-core nimbus-jose-jwt";
 
     @Test
     void aNodeAddsFewLibrariesToAClient() throws IOException {
@@ -42,13 +39,18 @@ final class LibrariesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"raft.log, rocksdb", "gossip.seeds, 127.0.0.1:2", "listen.http, 127.0.0.1:3"})
-    void aSettingThatNeedsOtherLibrariesNamesTheirModule(String name, String value) {
+    @CsvSource({
+        "raft.log, rocksdb, raft-node",
+        "gossip.seeds, 127.0.0.1:2, raft-node",
+        "listen.http, 127.0.0.1:3, raft-node",
+        "listen.etcd, 127.0.0.1:4, etcd"
+    })
+    void aSettingThatNeedsOtherLibrariesNamesTheirModule(String name, String value, String module) {
         NamespaceManager.Builder builder = NamespaceManager.builder()
                 .withRaft(Raft.node("127.0.0.1:1").data(Path.of("target/never")).set(name, value));
 
         assertThatThrownBy(builder::build)
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll(name, "io.whatnot:whatnot-raft-node");
+                .hasMessageContainingAll(name, "io.whatnot:whatnot-" + module);
     }
 }

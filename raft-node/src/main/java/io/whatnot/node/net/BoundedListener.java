@@ -3,18 +3,20 @@ package io.whatnot.node.net;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.EventExecutor;
-import io.whatnot.core.wire.plain.Offer;
+import io.whatnot.core.grpc.TlsContext;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -34,11 +36,8 @@ public final class BoundedListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BoundedListener.class);
 
     private static final String CLIENTS = "clients";
+    private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long WARN_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    /** One remote address can have a connection to each address of this machine. */
-    private record Ends(
-            @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
     private final String whose;
     private final int connectionsMax;
@@ -46,7 +45,7 @@ public final class BoundedListener implements AutoCloseable {
     private final Runnable refused;
     private final Reception.Placement placement;
     private final AtomicInteger connections = new AtomicInteger();
-    private final Map<Ends, Channel> channels = new ConcurrentHashMap<>();
+    private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
     /** The number of connections from each address. */
     private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
 
@@ -75,7 +74,7 @@ public final class BoundedListener implements AutoCloseable {
     }
 
     private static BoundedListener sharing(LogLoop log, String whose, int connectionsMax, Runnable refused) {
-        Reception.Placement placement = (connection, offer) -> log.placeFor(connection);
+        Reception.Placement placement = new Reception.Placement(log::placeFor, false);
         return withOwnLoops(whose, Sockets.available(), placement, connectionsMax, connectionsMax, refused);
     }
 
@@ -87,7 +86,7 @@ public final class BoundedListener implements AutoCloseable {
                 Sockets.available(),
                 loops.loop(),
                 loops::close,
-                (connection, offer) -> offer == Offer.ENTRIES ? log.loop() : null,
+                new Reception.Placement(_ -> log.loop(), true),
                 connectionsMax,
                 connectionsMax,
                 () -> {});
@@ -101,7 +100,12 @@ public final class BoundedListener implements AutoCloseable {
      */
     public static BoundedListener forHttp(int connectionsMax, int connectionsMaxOfAddress) {
         return withOwnLoops(
-                "http", Sockets.JDK, (connection, offer) -> null, connectionsMax, connectionsMaxOfAddress, () -> {});
+                "http",
+                Sockets.JDK,
+                new Reception.Placement(_ -> null, false),
+                connectionsMax,
+                connectionsMaxOfAddress,
+                () -> {});
     }
 
     private static BoundedListener withOwnLoops(
@@ -145,36 +149,33 @@ public final class BoundedListener implements AutoCloseable {
     }
 
     /**
-     * A Netty server that gets its connections from a {@link Reception}: after TLS, and with four bytes at least.
+     * Binds a port whose connections come through a {@link Reception}: after TLS, and with four bytes at least.
      *
      * @param tls null for plain text
+     * @param server adds its handlers to a connection
+     * @return the listening socket
      */
-    public ServerBootstrap bootstrap(@Nullable SslContext tls) {
-        return new ServerBootstrap()
-                .channelFactory(receiving(tls, false, false))
-                .group(loops, Reception.keepingLoops());
-    }
-
-    /** @param hasListOfKeys whether a first handshake may fail in a healthy cluster */
-    ChannelFactory<ServerChannel> receiving(@Nullable SslContext tls, boolean speaksPlain, boolean hasListOfKeys) {
-        Reception reception =
-                new Reception(new FailedHandshakes(whose, hasListOfKeys), tls, loops, placement, speaksPlain);
+    public Channel listen(InetSocketAddress address, @Nullable TlsContext tls, Consumer<Channel> server)
+            throws IOException {
+        boolean hasListOfKeys = tls != null && tls.credentials().recheckMillis() > 0;
+        Reception reception = new Reception(new FailedHandshakes(whose, hasListOfKeys), tls, loops, placement, server);
         Consumer<Channel> refusal = whose.equals(CLIENTS) ? new Refusals(tls, loops)::refuse : BoundedListener::drop;
-        return () -> serverChannel(reception::receive, refusal);
+        ChannelFactory<ServerChannel> factory =
+                () -> serverChannel((connection, _) -> reception.receive(connection), refusal);
+        ChannelFuture bound = new ServerBootstrap()
+                .channelFactory(factory)
+                .group(loops)
+                .childHandler(new ChannelInboundHandlerAdapter()) // Netty demands one, though no connection reaches it
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException("Failed to bind to address " + address, bound.cause());
+        }
+        return bound.channel();
     }
 
     private static void drop(Channel connection) {
         connection.unsafe().closeForcibly();
-    }
-
-    EventLoopGroup loops() {
-        return loops;
-    }
-
-    /** Null if there is no such connection. */
-    @Nullable
-    Channel connection(@Nullable SocketAddress local, @Nullable SocketAddress remote) {
-        return channels.get(new Ends(local, remote));
     }
 
     /** How many connections there are. */
@@ -182,18 +183,15 @@ public final class BoundedListener implements AutoCloseable {
         return connections.get();
     }
 
-    /** Closes the connection with these ends, if there is one, and discards unsent data. */
-    public void disconnect(@Nullable SocketAddress local, @Nullable SocketAddress remote) {
-        Channel channel = connection(local, remote);
-        if (channel != null) {
-            channel.close();
-        }
-    }
-
     /** Closes the remaining connections, and releases the event loops. Call it after the server is closed. */
     @Override
     public void close() {
-        channels.values().forEach(Channel::close);
+        long endNanos = System.nanoTime() + CLOSE_NANOS;
+        for (ChannelFuture closed : channels.stream().map(Channel::close).toList()) {
+            if (!closed.channel().eventLoop().inEventLoop()) {
+                closed.awaitUninterruptibly(Math.max(0, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+            }
+        }
         listening.forEach(BoundedListener::awaitSelection);
         releaseLoops.run();
     }
@@ -215,10 +213,9 @@ public final class BoundedListener implements AutoCloseable {
         InetAddress address = ((InetSocketAddress) remote).getAddress();
         int ofAddress = byAddress.merge(address, 1, Integer::sum);
         if (connections.incrementAndGet() <= connectionsMax && ofAddress <= connectionsMaxOfAddress) {
-            Ends ends = new Ends(channel.localAddress(), remote);
-            channels.put(ends, channel);
+            channels.add(channel);
             channel.closeFuture().addListener(closed -> {
-                channels.remove(ends, channel);
+                channels.remove(channel);
                 leave(address);
             });
             return true;

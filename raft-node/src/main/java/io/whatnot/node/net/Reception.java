@@ -2,22 +2,19 @@ package io.whatnot.node.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.DefaultEventLoopGroup;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.Future;
-import io.whatnot.core.wire.plain.Offer;
-import io.whatnot.core.wire.plain.PlainConnection;
+import io.whatnot.core.grpc.TlsContext;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,57 +30,48 @@ final class Reception {
     /** A new connection is closed if it does not finish its handshake and begin to speak in this time. */
     static final long SECONDS_MAX = 10;
 
-    /** Chooses the event loop of a connection. */
-    interface Placement {
-        /** Returns null to leave it where it is. */
-        @Nullable
-        EventLoop loopOf(Channel connection, Offer offer);
-    }
-
-    private final @Nullable SslContext tls;
+    private final FailedHandshakes handshakes;
+    private final @Nullable TlsContext tls;
     private final EventLoopGroup loops;
     private final Placement placement;
-    private final boolean speaksPlain;
-    private final FailedHandshakes handshakes;
+    private final Consumer<Channel> server;
 
-    /** @param tls null for plain text */
+    /**
+     * Chooses the event loop of a connection.
+     *
+     * @param loopOf returns null to leave it where it is
+     * @param isForEntries whether it applies only to connections with the {@link Offer} of entries
+     */
+    record Placement(Function<Channel, @Nullable EventLoop> loopOf, boolean isForEntries) {}
+
+    /**
+     * @param tls null for plain text
+     * @param server adds its handlers to a connection, on that connection's loop
+     */
     Reception(
             FailedHandshakes handshakes,
-            @Nullable SslContext tls,
+            @Nullable TlsContext tls,
             EventLoopGroup loops,
             Placement placement,
-            boolean speaksPlain) {
+            Consumer<Channel> server) {
+        this.handshakes = handshakes;
         this.tls = tls;
         this.loops = loops;
         this.placement = placement;
-        this.speaksPlain = speaksPlain;
-        this.handshakes = handshakes;
+        this.server = server;
     }
 
-    /** The group for a server's connections, which have their loops already. It never starts a thread. */
-    @SuppressWarnings("deprecation") // Netty 4.1 has no other class for this
-    static EventLoopGroup keepingLoops() {
-        return new DefaultEventLoopGroup(1) {
-            @Override
-            public ChannelFuture register(Channel connection) {
-                return connection.newSucceededFuture();
-            }
-        };
-    }
-
-    /** @param server the pipeline of the listening socket, which gets the connection afterwards */
-    void receive(Channel connection, ChannelHandlerContext server) {
+    void receive(Channel connection) {
         if (tls != null) {
-            connection.pipeline().addLast(tls.newHandler(connection.alloc()));
+            tls.secure(connection);
         }
         handshakes.watch(connection);
-        connection.pipeline().addLast(new Waiting(server));
+        connection.pipeline().addLast(new Waiting());
         loops.register(connection);
     }
 
     /** Keeps the first bytes until the server's handlers are there. */
     private final class Waiting extends ByteToMessageDecoder {
-        private final ChannelHandlerContext server;
         /** Keeps the old loop from reading while the connection moves. Handlers ask for more whenever they lack bytes. */
         private final ChannelHandler noReads = new ChannelOutboundHandlerAdapter() {
             @Override
@@ -92,10 +80,6 @@ final class Reception {
 
         private @Nullable Future<?> deadline;
         private boolean hasDecided;
-
-        Waiting(ChannelHandlerContext server) {
-            this.server = server;
-        }
 
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
@@ -109,17 +93,14 @@ final class Reception {
             if (hasDecided || bytes.readableBytes() < Integer.BYTES || !connection.isActive()) {
                 return;
             }
-            Offer offer = Offer.in(bytes);
-            if (offer == null) {
+            Boolean mayMove = placement.isForEntries ? Offer.hasEntries(bytes) : Boolean.TRUE;
+            if (mayMove == null) {
                 return;
             }
             hasDecided = true;
-            if (speaksPlain && offer != Offer.NONE) {
-                connection.pipeline().addLast(PlainConnection.ofServer());
-            }
             connection.pipeline().addFirst(noReads);
             connection.config().setAutoRead(false);
-            EventLoop loop = placement.loopOf(connection, offer);
+            EventLoop loop = mayMove ? placement.loopOf.apply(connection) : null;
             Future<?> placed = loop == null ? context.executor().submit(() -> {}) : move(connection, loop);
             placed.addListener(done -> passOn(connection));
         }
@@ -131,14 +112,12 @@ final class Reception {
         }
 
         /** Calls the server on the connection's own loop, so that the connection can't close meanwhile. */
-        @SuppressWarnings("ReferenceEquality")
-        private void passOn(Channel connection) throws Exception {
-            ChannelHandlerContext acceptor = server.pipeline().lastContext();
-            if (!connection.isActive() || !server.channel().isOpen() || acceptor == null || acceptor == server) {
+        private void passOn(Channel connection) {
+            if (!connection.isActive()) {
                 connection.close();
                 return;
             }
-            ((ChannelInboundHandler) acceptor.handler()).channelRead(acceptor, connection);
+            server.accept(connection);
             connection.pipeline().remove(noReads);
             connection.config().setAutoRead(true);
             connection.pipeline().remove(this); // this passes the bytes on

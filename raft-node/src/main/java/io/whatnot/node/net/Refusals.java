@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.ssl.SslContext;
+import io.whatnot.core.grpc.TlsContext;
 import io.whatnot.core.wire.TooManyConnections;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -17,10 +17,10 @@ final class Refusals {
     private static final long SECONDS_MAX = 2;
 
     private final Semaphore places = new Semaphore(AT_ONCE_MAX);
-    private final @Nullable SslContext tls;
+    private final @Nullable TlsContext tls;
     private final EventLoopGroup loops;
 
-    Refusals(@Nullable SslContext tls, EventLoopGroup loops) {
+    Refusals(@Nullable TlsContext tls, EventLoopGroup loops) {
         this.tls = tls;
         this.loops = loops;
     }
@@ -32,7 +32,7 @@ final class Refusals {
         }
         connection.closeFuture().addListener(closed -> places.release());
         if (tls != null) {
-            connection.pipeline().addLast(tls.newHandler(connection.alloc()));
+            tls.secure(connection);
         }
         connection.pipeline().addLast(new Answer());
         loops.register(connection);

@@ -4,13 +4,14 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.whatnot.core.grpc.LastingLoops;
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -21,7 +22,7 @@ enum Sockets {
     JDK {
         @Override
         EventLoopGroup group(int count, ThreadFactory threads) {
-            return HAS_NETTY_4_2 ? LastingLoops.ofJdk(count, threads) : new NioEventLoopGroup(count, threads);
+            return LastingLoops.ofJdk(count, threads);
         }
 
         @Override
@@ -37,7 +38,9 @@ enum Sockets {
     EPOLL {
         @Override
         EventLoopGroup group(int count, ThreadFactory threads) {
-            return HAS_NETTY_4_2 ? LastingLoops.ofEpoll(count, threads) : new EpollEventLoopGroup(count, threads);
+            return LastingLoops.ARE_AVAILABLE
+                    ? LastingLoops.of(count, threads, EpollIoHandler.newFactory())
+                    : new EpollEventLoopGroup(count, threads);
         }
 
         @Override
@@ -50,8 +53,6 @@ enum Sockets {
             return new EpollSocketChannel();
         }
     };
-
-    private static final boolean HAS_NETTY_4_2 = EventLoopGroup.class.getResource("IoHandlerFactory.class") != null;
 
     /** The fastest implementation that works in this process. */
     static Sockets available() {

@@ -1,6 +1,5 @@
 package io.whatnot.node.raft;
 
-import com.google.common.base.Throwables;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.LogLoop;
@@ -15,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.jspecify.annotations.Nullable;
 
 /** A node's port for the other nodes, and what it needs to call theirs. It can outlive a {@link Replica}. */
@@ -77,7 +77,8 @@ public final class RaftPort implements AutoCloseable {
         } catch (IOException e) {
             throw new IOException(
                     "can't listen for other nodes at " + listen + ": "
-                            + Throwables.getRootCause(e).getMessage() + ". Is another node running there? " + remedy,
+                            + ExceptionUtils.getRootCause(e).getMessage() + ". Is another node running there? "
+                            + remedy,
                     e);
         }
     }

@@ -2,12 +2,12 @@ package io.whatnot.node.raft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
-import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.whatnot.core.engine.base.ReplicatedLog.ReadIndexCallback;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.raft.jraft.ReadIndexCall;
 import io.whatnot.node.raft.jraft.ReadIndexProcessor;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -81,7 +81,7 @@ final class ReadIndexes implements ReadIndexProcessor.Leader {
         ReadIndexCall call = new ReadIndexCall(
                 checked(callback, running, leads, triesLeft), then -> whenApplied(promised, then), timers);
         try {
-            running.readIndex(Longs.toByteArray(term), call);
+            running.readIndex(bytesOf(term), call);
         } catch (IllegalStateException e) {
             call.fail(String.valueOf(e.getMessage()));
         }
@@ -148,12 +148,16 @@ final class ReadIndexes implements ReadIndexProcessor.Leader {
     public boolean isConfirmedBy(ReadIndexRequest request) {
         long term = rules.term();
         return request.getEntriesCount() > 0
-                && request.getEntriesList().stream().allMatch(ByteString.copyFrom(Longs.toByteArray(term))::equals)
+                && request.getEntriesList().stream().allMatch(ByteString.copyFrom(bytesOf(term))::equals)
                 && early.isMajorityWith(request.getServerId(), term);
     }
 
     @Override
     public long promised() {
         return early.promised(rules.term());
+    }
+
+    private static byte[] bytesOf(long term) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(term).array();
     }
 }

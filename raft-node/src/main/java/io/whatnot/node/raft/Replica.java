@@ -6,10 +6,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.core.time.SystemScheduler;
+import io.whatnot.core.time.Waits;
 import io.whatnot.node.net.LoopScheduler;
 import io.whatnot.node.raft.base.FatalError;
 import io.whatnot.node.raft.base.Threads;
@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -227,10 +228,16 @@ public final class Replica implements AutoCloseable {
      */
     public boolean closeWithin(Duration time) {
         stop(running -> {
-            Thread stopper = Threads.named("whatnot-stop-").newThread(() -> JRaftNodes.stop(running));
-            stopper.start();
-            Uninterruptibles.joinUninterruptibly(stopper, time);
-            hangs = stopper.isAlive();
+            CountDownLatch over = new CountDownLatch(1);
+            Runnable stop = () -> {
+                try {
+                    JRaftNodes.stop(running);
+                } finally {
+                    over.countDown();
+                }
+            };
+            Threads.named("whatnot-stop-").newThread(stop).start();
+            hangs = !Waits.uninterruptibly(over, time);
         });
         LogStateMachine fsm = machine;
         return !hangs && (fsm == null || !fsm.isHalfApplied());

@@ -5,10 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.base.DirectLog;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.time.SystemScheduler;
-import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.config.ConfigReader;
-import io.whatnot.node.net.PeerChannels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +46,7 @@ final class AccessControlTest {
                         scheduler,
                         Runnable::run,
                         Runnable::run,
-                        new GrpcWire(PeerChannels::open, PeerChannels::callingLoop))) {
+                        Wires.plain())) {
             AccessControl access = new AccessControl(ConfigReader.read(settings), engine, record -> {
                 if (!closed.isDone()) {
                     long before = System.nanoTime();

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.base.DirectLog;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.Origin;
-import io.whatnot.node.net.PeerChannels;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -26,7 +26,7 @@ final class AuthenticatorTest {
     private static final byte[] OTHER_MACHINE = {(byte) 192, 0, 2, 1};
 
     private final SystemScheduler scheduler = new SystemScheduler("authenticator");
-    private final GrpcWire nowhere = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop);
+    private final GrpcWire nowhere = Wires.plain();
     private final Engine engine = new Engine(
             new Engine.Options("test", "127.0.0.1:7400", 500),
             new DirectLog(),

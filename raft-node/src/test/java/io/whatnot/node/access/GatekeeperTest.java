@@ -12,8 +12,8 @@ import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.PasswordHash;
 import io.whatnot.core.state.Machine;
 import io.whatnot.core.state.access.Access;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.wire.GrpcWire;
-import io.whatnot.node.net.PeerChannels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A node that is behind must not call a new password or its token wrong: clients give up at that. */
 final class GatekeeperTest {
     private final ScriptedLog log = new ScriptedLog();
-    private final GrpcWire nowhere = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop);
+    private final GrpcWire nowhere = Wires.plain();
     private final Engine engine = new Engine(
             new Engine.Options("test", "here", 500),
             log,

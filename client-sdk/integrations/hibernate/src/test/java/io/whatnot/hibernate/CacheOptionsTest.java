@@ -118,11 +118,7 @@ final class CacheOptionsTest extends TwoInstances {
         PrintStream usual = System.err;
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try {
-            start(
-                    readerClient,
-                    "hibernate.javax.cache.uri=ehcache.xml",
-                    PREFIX + "regions.prodcts.maximum_size=1",
-                    "hibernate.whatnot.replica_lag=5s");
+            start(readerClient, PREFIX + "regions.prodcts.maximum_size=1");
             start(
                     readerClient,
                     "hibernate.cache.region.factory_class=org.hibernate.cache.internal.NoCachingRegionFactory");
@@ -130,12 +126,18 @@ final class CacheOptionsTest extends TwoInstances {
             System.setErr(usual);
         }
 
-        assertThat(log.toString(StandardCharsets.UTF_8))
-                .contains(
-                        "hibernate.javax.cache.uri has no effect",
-                        "[prodcts] have no effect",
-                        "hibernate.whatnot.replica_lag has no effect",
-                        "but it is not in use");
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("[prodcts] have no effect", "but it is not in use");
+    }
+
+    @Test
+    void aMisspelledSettingIsRefusedAndSoIsAnotherProvidersUntilOursHasAnExpiry() {
+        assertThatThrownBy(() -> start(readerClient, "hibernate.whatnot.replica_lag=5s"))
+                .hasStackTraceContaining("hibernate.whatnot.replica_lag would have no effect");
+        assertThatThrownBy(() -> start(readerClient, "hibernate.javax.cache.uri=ehcache.xml"))
+                .hasStackTraceContaining("[hibernate.javax.cache.uri] would have no effect");
+        assertThat(start(readerClient, "hibernate.javax.cache.uri=ehcache.xml", PREFIX + "expire_after_write=1m")
+                        .isOpen())
+                .isTrue();
     }
 
     @SuppressWarnings("serial")

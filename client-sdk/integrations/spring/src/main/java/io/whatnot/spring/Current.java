@@ -17,9 +17,10 @@ public final class Current {
     public static LeaseContext lease() {
         return LeasedCall.running()
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "this thread runs no method with @WithLease or @RunOnce. Call that method through its bean and not"
-                                + " through \"this\"; without Spring Boot, add @EnableLeases"))
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "this thread runs no method with @WithLease or @RunOnce. Call that method through its bean and not"
+                                        + " through \"this\", and not with an empty collection; without Spring Boot, add @EnableLeases"))
                 .lease();
     }
 

@@ -3,7 +3,6 @@ package io.whatnot.spring;
 import io.whatnot.client.Namespace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -12,6 +11,7 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.annotation.Configuration;
 
 /** Declares the manager of {@link EnableCoherentCaching}, when all other beans are declared. */
@@ -46,11 +46,14 @@ final class DefaultCacheManager implements BeanDefinitionRegistryPostProcessor, 
     /** The declared type of a bean may be only {@code CacheManager}, so it looks when the beans exist. */
     @Override
     public void afterSingletonsInstantiated() {
-        if (beans != null && namesOf(CoherentCacheManager.class, beans).isEmpty()) {
-            LoggerFactory.getLogger(CoherentCacheManager.class)
-                    .warn(
-                            "The application has @EnableCoherentCaching, but defines its own CacheManager {}. Its caches are not coherent unless it uses a CoherentCacheManager; remove that bean to get one.",
-                            namesOf(CacheManager.class, beans));
+        if (beans != null
+                && namesOf(CoherentCacheManager.class, beans).isEmpty()
+                && !namesOf(NoOpCacheManager.class, beans).equals(namesOf(CacheManager.class, beans))) {
+            throw new IllegalStateException(
+                    "the application has @EnableCoherentCaching, but defines its own CacheManager "
+                            + namesOf(CacheManager.class, beans)
+                            + ", whose caches are not coherent. Remove that bean. If it uses a"
+                            + " CoherentCacheManager, make that a bean too. To keep your caches as they are, use @EnableCaching");
         }
     }
 

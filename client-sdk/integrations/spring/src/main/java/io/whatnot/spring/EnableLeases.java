@@ -10,8 +10,8 @@ import org.springframework.context.annotation.Import;
 
 /**
  * Turns on {@link WithLease} and {@link RunOnce} in an application without Spring Boot. Put it on a configuration class, and declare a
- * bean of the type {@link io.whatnot.client.Namespace}. It also makes each task of Spring's thread pools an owner of its own; a {@link
- * RequestStartFilter} does that for web requests.
+ * bean of the type {@link io.whatnot.client.Namespace}. It also keeps a transaction that begins under any lease from committing
+ * after the loss of that lease.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -3,6 +3,7 @@ package io.whatnot.spring;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +18,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.ClassUtils;
 
-/** Names what the application has set up for another cache, and refuses a manager that takes the place of ours. */
+/** Refuses the properties of another cache while ours has no expiry, and a manager that takes the place of ours. Warns of the rest. */
 final class FormerCacheSettings implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(CoherentCacheManager.class);
 
@@ -30,6 +31,10 @@ final class FormerCacheSettings implements SmartInitializingSingleton {
             "spring.cache.redis",
             "spring.hazelcast",
             "jhipster.cache");
+    /** In any of Spring Boot's spellings. */
+    private static final Pattern OWN_EXPIRY =
+            Pattern.compile("whatnot\\.cache\\..*expire[-.]?after[-.]?(write|access)");
+
     private static final List<String> FILES =
             List.of("ehcache.xml", "hazelcast.xml", "hazelcast.yaml", "hazelcast.yml", "infinispan.xml");
 
@@ -58,14 +63,21 @@ final class FormerCacheSettings implements SmartInitializingSingleton {
             refuseOtherManagers();
             return;
         }
-        Set<String> found = new TreeSet<>();
+        Set<String> names = new TreeSet<>();
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-            if (source instanceof IterableConfigurationPropertySource names) {
-                names.stream()
-                        .map(Object::toString)
-                        .filter(name -> PREFIXES.stream().anyMatch(prefix -> name.startsWith(prefix + ".")))
-                        .forEach(found::add);
+            if (source instanceof IterableConfigurationPropertySource all) {
+                all.forEach(name -> names.add(name.toString()));
             }
+        }
+        Set<String> found = new TreeSet<>(names);
+        found.removeIf(name -> PREFIXES.stream().noneMatch(prefix -> name.startsWith(prefix + ".")));
+        List<String> replaced =
+                found.stream().filter(name -> name.startsWith("spring.cache.")).toList();
+        if (!replaced.isEmpty() && names.stream().noneMatch(OWN_EXPIRY.asMatchPredicate())) {
+            throw new WrongPropertyException(
+                    "whatnot.cache.enabled is true, so " + String.join(", ", replaced)
+                            + " would be ignored, and entries could stay for five minutes",
+                    "Set the expiry in whatnot.cache.defaults.expire-after-write, or in whatnot.cache.caches.NAME.expire-after-write. If you need none, remove the other properties.");
         }
         FILES.stream().filter(file -> new ClassPathResource(file).exists()).forEach(found::add);
         Stream.of(beans.getBeanDefinitionNames())

@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 
 /**
  * Runs each firing of a {@code @Scheduled} method in one instance, by {@link Namespace#runOnce}. If the method throws or its instance
- * dies, another instance that was running at the scheduled time takes over. {@link Current#scheduledTime} returns that time.
+ * dies, another instance takes over. An instance that starts later resumes only a run that was interrupted. {@link Current#scheduledTime} returns that time.
  *
  * <pre>
  * &#64;RunOnce("/jobs/report")
@@ -21,9 +21,9 @@ import java.lang.annotation.Target;
  * <li>The method runs on the application's scheduler, and its transaction commits before the run counts. The other instances wait
  * without a thread.
  * <li>A {@code fixedRate} follows the clock: it fires at the multiples of the rate since 1970 in UTC, and not at the start. An initial
- * delay skips the earlier ones. A {@code fixedDelay} has no common times, and is refused.
+ * delay skips the earlier ones. A {@code fixedDelay} counts from the end of the last run in any instance.
  * <li>Runs never overlap. An instance remembers two firings: the one that it waits for, and the newest. It skips the others.
- * <li>A direct call of the method just runs it.
+ * <li>A direct call waits for the job's lease, and does not count as a firing.
  * </ul>
  *
  * <p>The rules of {@link WithLease} for methods and results apply, and the method can't be {@code @Async}. Without Spring Boot, add
@@ -34,7 +34,8 @@ import java.lang.annotation.Target;
 @Documented
 public @interface RunOnce {
     /**
-     * The path of the job, which may contain properties. Default: {@code /jobs/CLASS.METHOD}, with the class's package. During an
+     * The path of the job. It may contain properties, and expressions with {@code #beanName} or with {@code #target} for the bean.
+     * Default: {@code /jobs/CLASS.METHOD}, with the class's package, and then {@code /BEAN} if the class has several beans. During an
      * update that changes the path, old and new instances both run the job.
      */
     String value() default "";

@@ -37,7 +37,7 @@ import org.springframework.util.ClassUtils;
  * factory beans, so it also serves those that the application defines.
  */
 final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSingleton {
-    static final String MODULE = "io.whatnot.hibernate.internal.CoherentRegionFactory";
+    private static final String FACTORY = "io.whatnot.hibernate.internal.CoherentRegionFactory";
     private static final String TRUST = "whatnot.cache.trust-region-factory";
     private static final String REPLICA_LAG = "hibernate.cache.whatnot.replica_lag";
 
@@ -95,7 +95,7 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
     /** The client is created later, because it waits for the migrations, which may wait for this unit. */
     private void passNamespace(Map<String, Object> settings) {
         String wish = CacheSettings.CACHE_REGION_FACTORY + " is whatnot, but ";
-        if (!ClassUtils.isPresent(MODULE, beans.getBeanClassLoader())) {
+        if (!ClassUtils.isPresent(WhatnotCacheAutoConfiguration.MODULE, beans.getBeanClassLoader())) {
             throw new WrongPropertyException(
                     wish + "its module is not on the class path", "Add the dependency io.whatnot:whatnot-hibernate.");
         }
@@ -189,7 +189,7 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
         String provider = cache.getRegionFactory().getClass().getName();
         if (regions != null
                 && !regions.isEmpty()
-                && !provider.equals(MODULE)
+                && !provider.equals(FACTORY)
                 && cachesMutableData(factory)
                 && !Binder.get(environment).bind(TRUST, Boolean.class).orElseGet(() -> false)) {
             throw new WrongPropertyException(

@@ -159,7 +159,7 @@ public class WhatnotAutoConfiguration {
 
         /** Its metrics. */
         @Configuration(proxyBeanMethods = false)
-        @ConditionalOnClass(value = MeterBinder.class, name = SecondLevelCaches.MODULE)
+        @ConditionalOnClass(value = MeterBinder.class, name = WhatnotCacheAutoConfiguration.MODULE)
         static class WithMicrometer {
             @Bean
             SecondLevelCaches.Metrics whatnotRegionMetrics(SecondLevelCaches units) {

@@ -26,9 +26,8 @@ import java.lang.annotation.Target;
  * a private, static or final method, a wrong path or option, and a result that may still be at work, such as a future or a stream.
  * An {@code @Async} method takes the lease in its own thread, and may return a future that is complete.
  *
- * <p>Under {@code open-in-view}, Hibernate keeps a request's entities from one transaction to the next, and the method would get them
- * as they were before the lease. So a call throws an {@link IllegalStateException} if the request has such entities. It also throws
- * if the method has changed an entity without a version that its caller's transaction had loaded before the lease.
+ * <p>A caller's transaction that already has a snapshot gets an {@link IllegalStateException}. An entity that Hibernate has loaded
+ * before the lease is compared with the database before it is written, and fails like an optimistic lock if it is stale.
  *
  * <p>Texts may contain properties, as in {@code ${shop.wait}}. Without Spring Boot, add {@link EnableLeases}.
  */
@@ -37,9 +36,10 @@ import java.lang.annotation.Target;
 @Documented
 public @interface WithLease {
     /**
-     * The path, or up to 16 paths that are locked in one step. Each {@code #{...}} is an expression of Spring, in which {@code #id} or
+     * The path, or several paths that are locked in one step. Each {@code #{...}} is an expression of Spring, in which {@code #id} or
      * {@code #p0} is an argument. Its value must be a text, number, boolean, enum, UUID, URI or a time of {@code java.time}, and
-     * is {@linkplain SubPath#escape escaped}.
+     * is {@linkplain SubPath#escape escaped}. A collection or an array of such values gives a path for each element, up to 256 in all.
+     * If there is no path, the method runs without a lease.
      */
     String[] value();
 

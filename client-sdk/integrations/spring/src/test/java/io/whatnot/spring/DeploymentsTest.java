@@ -99,6 +99,19 @@ final class DeploymentsTest {
     }
 
     @Test
+    void aTransactionsOwnPlainWriteDoesNotMakeItsHitStale() {
+        Store store = start(Store.Version.OLD);
+        awaitHit(store, Store.Customer.class, 1);
+        store.inTransaction(() -> {
+            Store.Customer customer = store.entities.find(Store.Customer.class, 1);
+            store.jdbc.update("update customer set name = 'plain' where id = 1");
+            customer.name = "new";
+            return customer;
+        });
+        assertThat(store.name(1)).isEqualTo("new");
+    }
+
+    @Test
     void aWriteThroughAViewEmptiesTheCache() {
         new JdbcTemplate(database).execute("create synonym client for customer");
         Store store = start(Store.Version.OLD);

@@ -1,15 +1,19 @@
 package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.LeaseContext;
+import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.LockTimeoutException;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
-import io.whatnot.client.WhatnotException;
+import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
+import io.whatnot.spring.LeasesInTransactionsTest.Form;
+import io.whatnot.testing.LocalCluster;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.ServletRequest;
 import java.lang.reflect.Proxy;
@@ -18,137 +22,168 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
 
-/** A request or task takes a lease and leaves it open, as if it had handed it to another thread. The next one is another owner. */
+/** A thread acquires a lease and hands it to a worker. Its next request must not enter that lease. */
 @Timeout(60)
 @SuppressWarnings("try") // a lease is used by being held
 final class HandedLeasesTest {
-    private final NamespaceManager whatnot = NamespaceManager.local();
+    private final LocalCluster cluster = new LocalCluster();
+    private final NamespaceManager whatnot = cluster.client("own");
     private final Namespace shop = whatnot.namespace("shop");
+    private final LeaseRequest export = shop.lease("/export");
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(WhatnotAutoConfiguration.class))
             .withBean(NamespaceManager.class, () -> whatnot);
 
     @AfterEach
     void close() {
-        whatnot.close();
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void workersThatGetTheirLeasesFromOneThreadTakeTurns(boolean isCached) throws Exception {
+        AtomicInteger inside = new AtomicInteger();
+        List<Integer> seen = new CopyOnWriteArrayList<>();
+        try (ExecutorService workers = Executors.newFixedThreadPool(4)) {
+            for (int message = 0; message < 50; message++) {
+                LeaseContext lease = (isCached ? export.cached() : export).acquire();
+                seen.add(inside.incrementAndGet());
+                workers.execute(() -> {
+                    try (lease) {
+                        inside.decrementAndGet();
+                    }
+                });
+            }
+        }
+        assertThat(seen).hasSize(50).containsOnly(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CALL", "ACQUIRE", "LOCK", "READ_LOCK", "REGISTRY"})
+    void aRequestThatWaitsForItsOwnThreadEndsAfterThirtySeconds(Form form) throws Exception {
+        FutureTask<?> nested = startWaiting(() -> {
+            try (LeaseContext outer = shop.lease("/locks").prefix().acquire()) {
+                form.use.around(shop, () -> {});
+                return "entered";
+            }
+        });
+        cluster.pass(Duration.ofSeconds(29));
+        assertThat(nested).isNotDone();
+        cluster.pass(Duration.ofSeconds(2));
+        assertThatThrownBy(nested::get)
+                .hasCauseInstanceOf(LockTimeoutException.class)
+                .hasMessageContainingAll("this thread has acquired", "call(...)", "owner(...)");
+    }
+
+    @Test
+    void itsWaitTimeCanBeLongerAndTheEndOfTheLeaseEndsIt() throws Exception {
+        FutureTask<?> next = startWaiting(() -> {
+            export.ttl(Duration.ofSeconds(40)).acquire();
+            return export.waitTimeout(Duration.ofMinutes(5)).acquire().isHeld();
+        });
+        cluster.pass(Duration.ofSeconds(35));
+        assertThat(next).isNotDone();
+        cluster.pass(Duration.ofSeconds(10));
+        assertThat(next.get()).isEqualTo(true);
+    }
+
+    @Test
+    void aWorkerNestsLocksInsideTheCallOfItsLease() throws Exception {
+        for (Callable<LeaseContext> taking : List.<Callable<LeaseContext>>of(
+                export.prefix()::acquire, () -> export.prefix().acquireAsync().get())) {
+            try (LeaseContext handed = taking.call();
+                    ExecutorService worker = Executors.newSingleThreadExecutor()) {
+                LeaseContext inner = worker.submit(() ->
+                                handed.call(() -> shop.lease("/export/part").call(nested -> {
+                                    shop.put(
+                                            "/export/part",
+                                            Value.of("done"),
+                                            Put.with().lease(nested));
+                                    return nested;
+                                })))
+                        .get();
+                assertThat(inner.isHeld()).isFalse();
+                assertThat(handed.isHeld()).isTrue();
+                assertThat(worker.submit(export::tryAcquire).get()).isEmpty();
+            }
+        }
+    }
+
+    /** Returns when the task waits for its own lease. */
+    private static FutureTask<?> startWaiting(Callable<?> work) {
+        FutureTask<?> task = new FutureTask<>(work);
+        Thread thread = new Thread(task);
+        thread.start();
+        await().until(() -> thread.getState() == Thread.State.WAITING
+                && Stream.of(thread.getStackTrace())
+                        .anyMatch(frame -> frame.getMethodName().equals("awaitReturn")));
+        return task;
     }
 
     @Test
     @SuppressWarnings("NullAway") // the filter only passes the response on
-    void theNextRequestOnTheThreadIsAnotherOwner() {
+    void theNextWebRequestOnTheThreadIsAnotherOwner() throws Exception {
         ServletRequest request = (ServletRequest) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ServletRequest.class},
                 (proxy, method, none) -> DispatcherType.REQUEST);
-
-        application.run(context -> assertThatTasksAreOwners(task -> {
-            try {
-                context.getBean(RequestStartFilter.class).doFilter(request, null, (same, response) -> task.run());
-            } catch (Exception e) {
-                throw new IllegalStateException(e);
-            }
-        }));
-    }
-
-    @Test
-    void theNextTaskOfAPoolIsAnotherOwnerAndKeepsItsDecorator() {
-        AtomicInteger decorated = new AtomicInteger();
-        ThreadPoolTaskExecutor pool = new ThreadPoolTaskExecutor();
-        pool.setTaskDecorator(task -> {
-            decorated.incrementAndGet();
-            return task;
-        });
-
-        application.withBean(ThreadPoolTaskExecutor.class, () -> pool).run(context -> assertThatTasksAreOwners(pool));
-
-        assertThat(decorated).hasValue(3);
+        RequestStartFilter filter = new RequestStartFilter();
+        filter.doFilter(request, null, (_, _) -> assertThatCode(export::acquire).doesNotThrowAnyException());
+        filter.doFilter(
+                request,
+                null,
+                (_, _) -> assertThatThrownBy(() -> shop.put("/export", Value.of("next")))
+                        .hasMessageStartingWith("LOCKED"));
     }
 
     @EnableScheduling
     static class Poller {
-        final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-
-        @Scheduled(fixedDelay = 1)
-        void poll() {
-            Runnable task = tasks.poll();
-            if (task != null) {
-                task.run();
-            }
-        }
+        @Scheduled(cron = "0 0 0 1 1 *")
+        void poll() {}
     }
 
-    @Test
-    void theNextFiringOfAScheduledMethodIsAnotherOwner() {
-        application
-                .withBean(Poller.class)
-                .run(context -> assertThatTasksAreOwners(context.getBean(Poller.class).tasks::add));
-    }
-
-    private void assertThatTasksAreOwners(Executor thread) throws Exception {
-        LeaseContext handed = in(thread, () -> {
-            LeaseContext lease = shop.lease("/export").acquire();
-            shop.lease("/export").call(nested -> shop.put("/export", Value.of("within the task")));
-            return lease;
-        });
-
-        in(thread, () -> {
-            assertThatThrownBy(shop.lease("/export").waitTimeout(Duration.ofMillis(1))::acquire)
-                    .isInstanceOf(LockTimeoutException.class);
-            return assertThatThrownBy(() -> shop.put("/export", Value.of("next")))
-                    .isInstanceOf(WhatnotException.class)
-                    .hasMessageStartingWith("LOCKED");
-        });
-        handed.close();
-        assertThat(in(thread, shop.lease("/export")::tryAcquire)).isPresent();
-    }
-
-    private static <T> T in(Executor thread, Callable<T> work) throws Exception {
-        FutureTask<T> task = new FutureTask<>(work);
-        thread.execute(task);
-        return task.get();
-    }
-
-    private record Urgent(int rank, Consumer<Integer> work) implements Runnable, Comparable<Urgent> {
-        @Override
-        public void run() {
-            work.accept(rank);
-        }
-
-        @Override
-        public int compareTo(Urgent other) {
-            return Integer.compare(rank, other.rank);
-        }
-    }
-
+    /** ShedLock recognizes a scheduled method by its class, and a pool's hooks look for futures. */
     @Test
     @SuppressWarnings("serial")
-    void aPoolThatSortsItsTasksStillGetsThem() {
-        List<Integer> ran = new CopyOnWriteArrayList<>();
+    void theApplicationsTasksAreNotWrapped() {
+        BlockingQueue<Runnable> executed = new LinkedBlockingQueue<>();
         ThreadPoolTaskExecutor pool = new ThreadPoolTaskExecutor() {
             @Override
-            protected BlockingQueue<Runnable> createQueue(int capacity) {
-                return new PriorityBlockingQueue<>();
+            protected void afterExecute(Runnable task, Throwable failure) {
+                executed.add(task);
             }
         };
-
-        application.withBean(ThreadPoolTaskExecutor.class, () -> pool).run(context -> {
-            List.of(1, 2, 3).forEach(rank -> pool.execute(new Urgent(rank, ran::add)));
-            await().until(() -> ran.size() == 3);
-        });
+        application
+                .withBean(ThreadPoolTaskExecutor.class, () -> pool)
+                .withBean(Poller.class)
+                .run(context -> {
+                    Runnable task = () -> {};
+                    pool.execute(task);
+                    assertThat(executed.take()).isSameAs(task);
+                    assertThat(context.getBean(ScheduledTaskHolder.class).getScheduledTasks())
+                            .singleElement()
+                            .extracting("task.runnable.runnable")
+                            .isInstanceOf(ScheduledMethodRunnable.class);
+                });
     }
 }

@@ -2,7 +2,7 @@ package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.cache.internal.JdbcTransactions;
+import io.whatnot.client.internal.base.JdbcTransactions;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;

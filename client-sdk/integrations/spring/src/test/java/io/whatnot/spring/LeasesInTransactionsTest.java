@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
@@ -21,7 +22,11 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.h2.jdbcx.JdbcDataSource;
@@ -31,9 +36,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -42,7 +52,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @Timeout(60)
 @SuppressWarnings("try") // a lease is used by being held
 final class LeasesInTransactionsTest {
-    private static final String PATH = "/locks/stock";
+    static final String PATH = "/locks/stock";
     private static final Instant DUE = Instant.parse("2020-01-01T00:00:00Z");
 
     private final LocalCluster cluster = new LocalCluster();
@@ -61,8 +71,11 @@ final class LeasesInTransactionsTest {
         TRY_ACQUIRE((shop, work) -> under(shop.lease(PATH).tryAcquire().orElseThrow(), work)),
         RELEASE_ASYNC((shop, work) -> {
             LeaseContext lease = shop.lease(PATH).acquire();
-            work.run();
-            lease.releaseAsync().get();
+            try {
+                work.run();
+            } finally {
+                lease.releaseAsync().get();
+            }
         }),
         LOCK((shop, work) -> under(shop.lock(PATH), work)),
         CACHED_LOCK((shop, work) -> under(shop.cachedLock(PATH), work)),
@@ -72,8 +85,11 @@ final class LeasesInTransactionsTest {
         SEMAPHORE((shop, work) -> {
             ClusterSemaphore permits = shop.semaphore(PATH);
             permits.acquire();
-            work.run();
-            permits.release();
+            try {
+                work.run();
+            } finally {
+                permits.release();
+            }
         });
 
         @SuppressWarnings("ImmutableEnumChecker") // a function
@@ -280,6 +296,29 @@ final class LeasesInTransactionsTest {
     }
 
     @Test
+    void aManagerThatNotesNoTimeoutGivesThatOfTheAnnotation() throws Exception {
+        other.lease(PATH).acquire();
+        DataSourceTransactionManager likeJta = new DataSourceTransactionManager(database) {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            protected int determineTimeout(TransactionDefinition definition) {
+                return TransactionDefinition.TIMEOUT_DEFAULT;
+            }
+        };
+        DefaultTransactionAttribute limited = new DefaultTransactionAttribute();
+        limited.setTimeout(5);
+        Callable<?> locking = () -> shop.lease(PATH).acquire();
+        ProxyFactory proxy = new ProxyFactory(locking);
+        proxy.addAdvice(new TransactionInterceptor((TransactionManager) likeJta, (_, _) -> limited));
+        FutureTask<?> waiting = new FutureTask<>((Callable<?>) proxy.getProxy());
+        new Thread(waiting).start();
+        await().until(() -> !other.locks(PATH, Scope.ELEMENT).waiting().isEmpty());
+        cluster.pass(Duration.ofSeconds(8));
+        assertThatThrownBy(waiting::get).hasMessageContaining("within 5 s");
+    }
+
+    @Test
     void anAsynchronousRequestDoesNotWaitADayForItsOwnTransaction() throws Exception {
         TransactionStatus transaction = begin(PROPAGATION_REQUIRED);
         shop.lease(PATH).acquireAsync().get().close();
@@ -308,6 +347,22 @@ final class LeasesInTransactionsTest {
         assertThat(isFree()).isFalse();
         transactions.commit(closing);
         assertThat(isFree()).isTrue();
+    }
+
+    @Test
+    void theThreadThatHasHandedALeaseOnWaitsForTheWorkersCommit() throws Exception {
+        LeaseContext handed = shop.lease(PATH).acquire();
+        try (ExecutorService worker = Executors.newSingleThreadExecutor()) {
+            TransactionStatus selling = worker.submit(() -> {
+                        TransactionStatus transaction = begin(PROPAGATION_REQUIRED);
+                        handed.close();
+                        return transaction;
+                    })
+                    .get();
+            assertThat(shop.lease(PATH).tryAcquire()).isEmpty();
+            worker.execute(() -> transactions.commit(selling));
+            assertThat(shop.lease(PATH).acquire().token()).isNotEqualTo(handed.token());
+        }
     }
 
     @Test

@@ -183,8 +183,8 @@ final class MovingOverTest {
         withUnit(application, "whatnot")
                 .run(context ->
                         assertThat(context).getFailure().hasStackTraceContaining("whatnot.namespace is not set"));
-        withUnit(enabled, "whatnot")
-                .withClassLoader(new FilteredClassLoader("io.whatnot.hibernate"))
+        withUnit(application.withPropertyValues("whatnot.namespace=shop"), "whatnot")
+                .withClassLoader(new FilteredClassLoader(WhatnotCacheAutoConfiguration.MODULE))
                 .run(context ->
                         assertThat(context).getFailure().hasStackTraceContaining("io.whatnot:whatnot-hibernate"));
     }
@@ -210,8 +210,11 @@ final class MovingOverTest {
     }
 
     @Test
-    void theSettingsOfOtherProvidersAreNamed(CapturedOutput log) {
+    void theSettingsOfOtherProvidersAreRefusedUntilOursHaveAnExpiry(CapturedOutput log) {
+        enabled.withPropertyValues("spring.cache.caffeine.spec=expireAfterWrite=1s")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("spring.cache.caffeine.spec"));
         enabled.withPropertyValues(
+                        "whatnot.cache.caches.rates.expireAfterWrite=1s",
                         "spring.cache.caffeine.spec=expireAfterWrite=1s",
                         "spring.cache.redis.time-to-live=1m",
                         "spring.cache.jcache=")

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
@@ -26,26 +25,51 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("slow")
 @Timeout(120)
 final class OptionalLibrariesTest {
-    private static final Pattern ABSENT = Pattern.compile("(spring-jdbc|spring-orm|HikariCP|hibernate-core)-.*");
-
     @Test
     void cachesNeedNoLibraryForDatabases() throws Exception {
+        runWithout(
+                ".*/(spring-jdbc|spring-orm|HikariCP|hibernate-core)-[^/]*",
+                "org/springframework/jdbc/datasource/DelegatingDataSource.class",
+                Application.class);
+    }
+
+    @Test
+    void oldEntitiesAreVerifiedWithoutTheLibrariesForCaches() throws Exception {
+        runWithout(
+                ".*/(caffeine-|kryo|whatnot-cache-|cache/target/).*",
+                "io/whatnot/cache/CoherentCache.class",
+                WithJpa.class);
+    }
+
+    /** Sells from a stale entity. */
+    public static final class WithJpa implements Runnable {
+        @Override
+        @SuppressWarnings("JUnitMethodInvoked") // it must run in the class loader without those libraries
+        public void run() {
+            OldEntitiesTest test = new OldEntitiesTest();
+            try {
+                test.fillTheShelves();
+                test.aQueryOfAnEarlierTransactionExcusesNothing();
+            } finally {
+                test.close();
+            }
+        }
+    }
+
+    private static void runWithout(String absent, String absentClass, Class<? extends Runnable> program)
+            throws Exception {
         List<URL> kept = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (!ABSENT.matcher(new File(entry).getName()).matches()) {
+            if (!entry.replace(File.separatorChar, '/').matches(absent)) {
                 kept.add(Path.of(entry).toUri().toURL());
             }
         }
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         try (URLClassLoader loader =
                 new URLClassLoader(kept.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            assertThat(loader.getResource("org/springframework/jdbc/datasource/DelegatingDataSource.class"))
-                    .isNull();
+            assertThat(loader.getResource(absentClass)).isNull();
             Thread.currentThread().setContextClassLoader(loader);
-            ((Runnable) loader.loadClass(Application.class.getName())
-                            .getConstructor()
-                            .newInstance())
-                    .run();
+            ((Runnable) loader.loadClass(program.getName()).getConstructor().newInstance()).run();
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }

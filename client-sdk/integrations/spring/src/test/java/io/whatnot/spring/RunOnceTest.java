@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Scope;
+import io.whatnot.spring.leases.LeasedCall;
 import io.whatnot.testing.LocalCluster;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,6 +112,41 @@ final class RunOnceTest {
         }
     }
 
+    static class Delayed extends Jobs {
+        Delayed(Work work) {
+            super(work);
+        }
+
+        @RunOnce("/job")
+        @Scheduled(fixedDelay = 100)
+        void run() {
+            work.at.accept(Current.scheduledTime());
+        }
+    }
+
+    static class Feed {
+        public final String supplier;
+
+        Feed(String supplier) {
+            this.supplier = supplier;
+        }
+
+        @RunOnce
+        @Scheduled(cron = "@yearly")
+        String load() {
+            return Current.lease().targets().toString();
+        }
+
+        @RunOnce("/feeds/#{#target.supplier}/#{#beanName}")
+        @WithLease("/feeds")
+        @Scheduled(cron = "@yearly")
+        long countLeases() {
+            return LeasedCall.running()
+                    .filter(call -> call.lease().targets().toString().matches(".*feeds(/A%2FB/north)?]"))
+                    .count();
+        }
+    }
+
     private final class Instance {
         final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         final ManualScheduler scheduler;
@@ -209,6 +245,109 @@ final class RunOnceTest {
         cluster.expire(a.client);
 
         assertThat(List.of(runs.take(), runs.take())).containsExactly("b " + TEN, "b " + TEN.plusSeconds(7_200));
+    }
+
+    @Test
+    void aNewInstanceResumesARunThatADeathOrAShutdownHasCutShort() throws Exception {
+        Instance a = new Instance("a", Hourly.class, START, this::awaitEnd);
+        a.scheduler.fire(Duration.ZERO);
+        assertThat(runs.take()).isEqualTo("a " + TEN);
+        Instance b = new Instance("b", Hourly.class, TEN.plusSeconds(60), this::awaitEnd);
+        SOON.until(() -> observer.locks("/job", Scope.ELEMENT).waiting().size() == 1);
+        cluster.expire(a.client);
+        assertThat(runs.take()).isEqualTo("b " + TEN);
+
+        CompletableFuture<?> closed = CompletableFuture.runAsync(b.context::close);
+        SOON.until(b.scheduler.getScheduledExecutor()::isShutdown);
+        b.scheduler.getScheduledExecutor().shutdownNow();
+        closed.get();
+        new Instance("c", Hourly.class, TEN.plusSeconds(120), () -> {});
+        assertThat(runs.take()).isEqualTo("c " + TEN);
+        awaitRecord("/job", TEN);
+    }
+
+    @Test
+    void aRunThatReturnsWithItsInterruptDoesNotCount() throws Exception {
+        Instance a = new Instance(
+                "a", Hourly.class, START, () -> Thread.currentThread().interrupt());
+        a.scheduler.fire(Duration.ZERO);
+        assertThat(a.scheduler.failures.take()).isInstanceOf(InterruptedException.class);
+        new Instance("b", Hourly.class, TEN.plusSeconds(60), () -> {});
+        assertThat(List.of(runs.take(), runs.take())).containsExactly("a " + TEN, "b " + TEN);
+    }
+
+    @Test
+    void aNewInstanceDoesNotRepeatARunThatHasFailedByItself() throws Exception {
+        Instance a = new Instance("a", Hourly.class, START, () -> {
+            throw new IllegalStateException("no paper");
+        });
+        a.scheduler.fire(Duration.ZERO);
+        assertThat(a.scheduler.failures.take()).hasMessage("no paper");
+        assertThat(runs.take()).isEqualTo("a " + TEN);
+        assertThat(observer.get("/job/@started")
+                        .map(started -> started.value().text())
+                        .orElse(""))
+                .isEmpty();
+
+        new Instance("b", Hourly.class, TEN.plusSeconds(60), () -> {}).scheduler.fire(Duration.ZERO);
+        assertThat(runs.take()).isEqualTo("b " + TEN.plusSeconds(3_600));
+    }
+
+    @Test
+    void aDirectCallWaitsForTheRunningJob() throws Exception {
+        Instance b = standBy(new Instance("a", Hourly.class, START, this::awaitEnd));
+        CompletableFuture<?> byHand = CompletableFuture.runAsync(b.context.getBean(Hourly.class)::run);
+        SOON.until(() -> observer.locks("/job", Scope.ELEMENT).waiting().size() == 2);
+        assertThat(byHand).isNotDone();
+        mayEnd.countDown();
+        assertThatThrownBy(byHand::get).hasMessageContaining("A direct call has no scheduled time");
+    }
+
+    @Test
+    void aFixedDelayLiesBetweenTheRunsOfAllInstancesAlsoAfterAFailure() {
+        List<Instant> times = new CopyOnWriteArrayList<>();
+        List<AnnotationConfigApplicationContext> all = new ArrayList<>();
+        try {
+            for (int i = 0; i < 3; i++) {
+                var context = new AnnotationConfigApplicationContext();
+                Namespace namespace = cluster.client("instance " + i).namespace("shop");
+                all.add(context);
+                context.register(Application.class, Delayed.class);
+                context.registerBean(Namespace.class, () -> namespace);
+                context.registerBean(
+                        Work.class,
+                        () -> new Work(_ -> {
+                            times.add(Instant.now());
+                            if (times.size() == 3) {
+                                throw new IllegalStateException("the third run fails");
+                            }
+                        }));
+                context.refresh();
+            }
+            SOON.until(() -> times.size() >= 8);
+        } finally {
+            all.forEach(AnnotationConfigApplicationContext::close);
+        }
+        for (int i = 1; i < 8; i++) {
+            assertThat(Duration.between(times.get(i - 1), times.get(i))).isGreaterThanOrEqualTo(Duration.ofMillis(100));
+        }
+    }
+
+    @Test
+    void eachBeanOfAClassHasItsOwnJob() {
+        try (var context = new AnnotationConfigApplicationContext()) {
+            context.register(Application.class);
+            context.registerBean(Namespace.class, () -> observer);
+            context.registerBean("north", Feed.class, () -> new Feed("A/B"));
+            context.registerBean("south", Feed.class, () -> new Feed("C"));
+            context.refresh();
+
+            for (String name : List.of("north", "south")) {
+                assertThat(context.getBean(name, Feed.class).load())
+                        .isEqualTo("[/jobs/io.whatnot.spring.RunOnceTest%24Feed.load/" + name + "]");
+            }
+            assertThat(context.getBean("north", Feed.class).countLeases()).isEqualTo(2);
+        }
     }
 
     @Test

@@ -21,12 +21,17 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,6 +126,11 @@ final class WithLeaseTest {
                 label = "reading")
         <T> T read(Callable<T> work) throws Exception {
             return work.call();
+        }
+
+        @WithLease({"/orders/#{#p0.![id]}", "/stock/#{#p1}"})
+        List<Target> pack(List<Order> orders, long... products) {
+            return Current.lease().targets();
         }
 
         @WithLease(value = "/cached", cached = true)
@@ -300,6 +310,33 @@ final class WithLeaseTest {
         assertThatThrownBy(() -> shop.ship(null, 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("Shop.ship");
+    }
+
+    @Test
+    void aCollectionLocksEachOfItsElementsInOneStep() throws Exception {
+        UUID id = UUID.randomUUID();
+        assertThat(shop.pack(List.of(new Order(id, "ann")), 3, 1, 3))
+                .containsExactly(
+                        Target.element("/orders/" + id), Target.element("/stock/3"), Target.element("/stock/1"));
+        assertThat(shop.sell(
+                        IntStream.range(0, 256).boxed().toList(),
+                        () -> Current.lease().targets()))
+                .hasSize(256)
+                .contains(Target.element("/stock/255"));
+        assertThat(shop.sell(Set.of(), this::held)).isEmpty();
+    }
+
+    @Test
+    void noErrorAdvisesTheTextOfACollection() {
+        assertThatThrownBy(() -> shop.sell(IntStream.range(0, 257).toArray(), () -> "ran"))
+                .hasMessageContainingAll("Shop.sell", "257 paths", "prefix = true");
+        assertThatThrownBy(() -> shop.sell(Arrays.asList(1, null), () -> "ran")).hasMessageContaining("contains null");
+        for (Object several :
+                List.of(List.of(new Object()), List.of(List.of(1)), Map.of(1, 1), Stream.of(1), new byte[1])) {
+            assertThatThrownBy(() -> shop.sell(several, () -> "ran"))
+                    .hasMessageContaining("whose text may differ")
+                    .hasMessageNotContaining("toString");
+        }
     }
 
     @Test

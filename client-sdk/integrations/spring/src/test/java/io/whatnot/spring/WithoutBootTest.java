@@ -19,12 +19,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -34,8 +37,17 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class WithoutBootTest {
     private final AtomicInteger loads = new AtomicInteger();
 
+    /** The manual's configuration, with a cluster in this process. */
+    static class Local extends RatesConfiguration {
+        @Bean
+        @Override
+        public NamespaceManager whatnot(@Value("") String endpoints) {
+            return NamespaceManager.local();
+        }
+    }
+
     private static AnnotationConfigApplicationContext start() {
-        var context = new AnnotationConfigApplicationContext(RatesConfiguration.class, CachingInstance.Catalog.class);
+        var context = new AnnotationConfigApplicationContext(Local.class, CachingInstance.Catalog.class);
         Cache cache = context.getBean(CoherentCacheManager.class).getCache("products");
         while (cache.get("start") == null) {
             cache.get("start", () -> "");
@@ -134,6 +146,18 @@ final class WithoutBootTest {
 
     @EnableCoherentCaching
     static class Bare {}
+
+    @Test
+    void aManagerThatIsNotCoherentIsRefused() {
+        assertThatThrownBy(() -> new AnnotationConfigApplicationContext(Bare.class, ConcurrentMapCacheManager.class))
+                .hasMessageContaining("whose caches are not coherent");
+    }
+
+    @Test
+    void aMissingPropertyGivesNoPrivateCluster() {
+        assertThatThrownBy(() -> new AnnotationConfigApplicationContext(RatesConfiguration.class))
+                .hasStackTraceContaining("whatnot.endpoints");
+    }
 
     @Test
     void anOwnManagerReplacesTheDefaultAndOtherwiseANamespaceIsNeeded() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,7 +92,7 @@ final class WrongAnnotationsTest {
         }
     }
 
-    @Says("returns a Mono")
+    @Says("must be around any reactive transaction")
     static class ReturnsMono {
         @WithLease("/a")
         Mono<String> work() {
@@ -227,23 +228,29 @@ final class WrongAnnotationsTest {
         }
     }
 
-    @Says("Use cron or fixedRate")
-    static class FixedDelay {
-        @RunOnce
-        @Scheduled(fixedDelay = 1000)
-        void work() {}
+    @Says("#orders.![id]")
+    static class WholeObjects {
+        @WithLease("/orders/#{#p0}")
+        void work(List<Order> orders) {}
     }
 
-    @Says("Use cron or fixedRate")
+    @Says("Use cron, fixedRate or fixedDelay")
     static class OneTime {
         @RunOnce
         @Scheduled(initialDelay = 1000)
         void work() {}
     }
 
-    @Says("Name a fixed path")
+    @Says("A job has #beanName")
     static class JobWithExpression {
         @RunOnce("/jobs/#{#p0}")
+        @Scheduled(cron = DAILY)
+        void work() {}
+    }
+
+    @Says("keeps elements below its path")
+    static class DeepestJob {
+        @RunOnce("/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a/a")
         @Scheduled(cron = DAILY)
         void work() {}
     }

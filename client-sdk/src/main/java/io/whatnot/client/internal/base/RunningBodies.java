@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +47,13 @@ public final class RunningBodies {
         this.lock = lock;
     }
 
-    /** Implements {@link LeaseContext#call}. */
-    public <T extends @Nullable Object> T call(LeaseContext lease, Callable<T> function) throws Exception {
+    /**
+     * Implements {@link LeaseContext#call}.
+     *
+     * @param loss makes the exception for a function that was interrupted
+     */
+    public <T extends @Nullable Object> T call(
+            LeaseContext lease, Callable<T> function, Function<LossReason, LeaseLostException> loss) throws Exception {
         Body body = new Body();
         lock.run(() -> {
             lease.ensureHeld(Duration.ZERO);
@@ -58,15 +64,16 @@ public final class RunningBodies {
         try {
             result = function.call();
         } catch (Throwable thrown) {
-            end(lease, body, thrown);
+            end(lease, body, thrown, loss);
             throw thrown;
         }
-        end(lease, body, null);
+        end(lease, body, null, loss);
         return result;
     }
 
     /** Throws if the function was interrupted, and clears that interrupt so that it does not affect later code. */
-    private void end(LeaseContext lease, Body body, @Nullable Throwable thrown) {
+    private void end(
+            LeaseContext lease, Body body, @Nullable Throwable thrown, Function<LossReason, LeaseLostException> loss) {
         LossReason why = lock.get(() -> {
             bodies.computeIfPresent(lease, (same, all) -> all.remove(body) && all.isEmpty() ? null : all);
             lock.later(() -> body.ended.complete(null));
@@ -74,19 +81,12 @@ public final class RunningBodies {
         });
         if (why != null) {
             Thread.interrupted();
-            LeaseLostException lost = new LeaseLostException(
-                    why, "the lease on " + lease.targets() + " was lost during the work: " + why);
+            LeaseLostException lost = loss.apply(why);
             if (thrown != null) {
                 lost.addSuppressed(thrown);
             }
             throw lost;
         }
-    }
-
-    /** Whether the current thread runs a function under the lease. Requires the lock. */
-    public boolean runsInThisThread(LeaseContext lease) {
-        return bodies.getOrDefault(lease, List.of()).stream()
-                .anyMatch(body -> body.thread.equals(Thread.currentThread()));
     }
 
     /** Interrupts the functions of a lease. Requires the lock. */

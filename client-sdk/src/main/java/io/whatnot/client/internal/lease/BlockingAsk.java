@@ -3,10 +3,13 @@ package io.whatnot.client.internal.lease;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LockTimeoutException;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.base.Durations;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result.Detail;
+import io.whatnot.core.time.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +21,10 @@ final class BlockingAsk {
     enum Form {
         /** It returns the lease to the application, which may hand it to another thread. */
         ACQUIRE,
-        /** It closes the lease in this thread, after the work. */
-        SCOPED,
+        /** It runs a function in the lease's {@code call}, and closes the lease. */
+        CALL,
+        /** It closes the lease in this thread, at the last unlock. */
+        LOCK,
         /** It adds the claim to a semaphore. Any thread may take it from there, so only the transaction that does so keeps it. */
         PERMIT
     }
@@ -57,35 +62,62 @@ final class BlockingAsk {
 
     private <E extends Exception> HeldLease acquire(Await<E> await) throws E {
         Duration named = request.waitTimeout();
-        LeaseCommand.Acquire command =
-                request.command(named == null && transaction != null ? transaction.defaultWait() : named);
-        if (command.waitMillis() == 0 && request.owner() == null) {
-            refuseEntryByAccident(command);
+        Duration wait = named == null && transaction != null ? transaction.defaultWait() : named;
+        LeaseCommand.Acquire command = request.command(wait);
+        boolean outdatesEntities = DatabaseTransaction.beforeLease(request.source(), command.targets());
+
+        HeldLease handedOut = ThreadLeases.handedOutAgainst(keeper, command);
+        if (handedOut != null && request.owner() == null) {
+            Duration left = awaitReturn(handedOut, command, wait == null ? WaitTime.UNSEEN_DEADLOCK : wait, await);
+            command = request.command(wait == null ? null : left);
         }
         HeldLease lease = transaction == null ? ask(command, await) : askIn(transaction, command, await);
-        lease.takenBy(request, owner, form == Form.ACQUIRE);
+        lease.takenBy(request, form, owner);
         DatabaseTransaction keeping = transaction == null || form == Form.PERMIT
                 ? null
                 : request.source().transaction();
         if (keeping != null) {
             keeping.keep(lease);
         }
+        if (outdatesEntities) {
+            DatabaseTransaction.markEntitiesAsOld();
+        }
         return lease;
     }
 
-    /** A pooled thread may have handed a lease on in an earlier task. A try asks whether anybody has the lock, so that counts. */
-    private void refuseEntryByAccident(LeaseCommand.Acquire command) {
-        HeldLease open = keeper.context().lock().get(() -> {
-            OwnerState state = keeper.cached().owners.find(owner);
-            return state == null ? null : state.handedOutLeaseThatBlocks(command);
-        });
-        if (open != null) {
-            throw new LockTimeoutException(
-                    command.targets()
-                            + " can't be granted now, and the request does not wait: this thread has acquired the "
-                            + open + ", and may have handed it to another. To enter it, ask inside its call(...)",
-                    new Detail.Blocked(1, List.of()));
+    /**
+     * Waits until the thread's own leases from {@code acquire()} are out of the way. The cluster would grant the request at once,
+     * because it has the same owner. Returns the rest of the wait.
+     */
+    private <E extends Exception> Duration awaitReturn(
+            HeldLease first, LeaseCommand.Acquire command, Duration wait, Await<E> await) throws E {
+        Scheduler clock = keeper.context().scheduler();
+        WaitTime time = new WaitTime(clock, wait.toNanos());
+        for (HeldLease lease = first; lease != null; lease = ThreadLeases.handedOutAgainst(keeper, command)) {
+            HeldLease blocker = lease;
+            CompletableFuture<LeaseContext> returned = new CompletableFuture<>();
+            Runnable expire = () -> returned.completeExceptionally(stillHandedOut(command, blocker));
+            if (wait.isZero()) {
+                expire.run();
+            } else {
+                Scheduler.Timer timer = clock.schedule(Durations.millis(time.next()), expire);
+                returned.whenComplete((_, _) -> timer.cancel());
+                blocker.returnedOrLost().thenRun(() -> returned.complete(blocker));
+            }
+            await.on(returned);
         }
+        return time.next();
+    }
+
+    private static LockTimeoutException stillHandedOut(LeaseCommand.Acquire command, HeldLease blocker) {
+        return new LockTimeoutException(
+                command.targets() + " was not granted in time, because this thread has acquired the " + blocker
+                        + ", and it is still open. The thread may have handed it to another, so it does not re-enter it."
+                        + " To nest locks, use call(...) for the outer one, or name the same owner(...) for both."
+                        + " To wait for the other thread for longer than "
+                        + ReadableDuration.of(WaitTime.UNSEEN_DEADLOCK)
+                        + ", set waitTimeout(...)",
+                new Detail.Blocked(1, List.of()));
     }
 
     private <E extends Exception> HeldLease askIn(
@@ -111,6 +143,11 @@ final class BlockingAsk {
     }
 
     private <E extends Exception> HeldLease ask(LeaseCommand.Acquire command, Await<E> await) throws E {
+        HeldLease borrowed =
+                request.owner() == null ? ThreadLeases.borrowedFor(request.source(), command, owner) : null;
+        if (borrowed != null) {
+            return new NestedLease(borrowed);
+        }
         LeaseUse use = command.cached()
                 ? keeper.context().lock().get(() -> keeper.cached().tryUse(command, owner))
                 : null;

@@ -206,10 +206,13 @@ final class CachedLeaseGuard implements Uses {
             return mayBeSelfBlocked;
         }
 
+        /** A lease that other owners share blocks the command anyway, and a full session could not reveal its use. */
         private boolean isOfUnrevealedOwner(LeaseId lease, String label) {
             return unrevealed.stream()
                     .anyMatch(use -> use.lease().held.id().session() == lease.session()
-                            && (use.lease().held.id().equals(lease) || use.owner.label.equals(label)));
+                            && (use.lease().held.id().equals(lease)
+                                    ? use.lease().isUsedOnlyBy(use.owner)
+                                    : use.owner.label.equals(label)));
         }
 
         @Override

@@ -133,7 +133,7 @@ public record ClientLeaseRequest(
         LeaseAsk ask = ask(command, owner == null ? Owners.FRESH : Owners.checked(owner));
         return ClientFuture.of(
                 ask.granted().thenApply(lease -> {
-                    ((HeldLease) lease).takenBy(this, null, false);
+                    ((HeldLease) lease).takenAsynchronously(this);
                     return type.cast(lease);
                 }),
                 context().callbacks(),
@@ -143,7 +143,7 @@ public record ClientLeaseRequest(
 
     @Override
     public <T extends @Nullable Object> T call(LeaseBody<T> body) throws Exception {
-        try (LeaseContext lease = new BlockingAsk(this, Form.SCOPED).acquire()) {
+        try (LeaseContext lease = new BlockingAsk(this, Form.CALL).acquire()) {
             return lease.call(body.under(lease));
         }
     }

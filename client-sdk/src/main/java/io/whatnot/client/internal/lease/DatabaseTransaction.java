@@ -1,8 +1,8 @@
 package io.whatnot.client.internal.lease;
 
-import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
+import io.whatnot.client.internal.lease.HeldLease.Commits;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.ReadableDuration;
@@ -10,6 +10,7 @@ import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Target;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,25 +18,41 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of one transaction of the application's database.
+ * Applies one rule to a transaction of the application's database: under a lease, it sees what the previous holder has committed,
+ * and it commits only while the lease is held.
  *
- * <p>A program reads a row under a lease, writes it, and closes the lease. But others see that write only after the commit, so the
- * next holder would read the old row. Therefore a transaction keeps each lease that its thread takes or closes, until it has ended.
- * It commits only while it holds them all.
- *
- * <p>A request that repeats a closed one gets that lease back. So a loop needs only one, and does not wait for its own permits.
+ * <ul>
+ *   <li><b>Reading.</b> A transaction that already has a snapshot gets no new lease. Entities that were loaded before a lease are
+ *       marked as old, and the mapper verifies them before it writes them.
+ *   <li><b>Keeping.</b> Others see a write only after the commit. So the transaction keeps each lease that its thread takes or closes,
+ *       until it has ended. A request that repeats a closed one gets that lease back, so a loop needs only one.
+ *   <li><b>Committing.</b> After the last flush, it checks those that it keeps, and the {@link ThreadLeases} around it.
+ * </ul>
  *
  * <p>Only the transaction's thread uses it. {@link SpringTransactions} tells it what happens.
  */
 public final class DatabaseTransaction {
-    private static final Duration WAIT = Duration.ofSeconds(30);
-    private static final boolean HAS_SPRING = hasSpring();
+    private static final boolean HAS_SPRING =
+            has("org.springframework.transaction.support.TransactionSynchronizationManager");
+    private static final boolean HAS_JDBC = HAS_SPRING && has("org.springframework.jdbc.datasource.ConnectionHolder");
+
+    private static final @Nullable OrmSessions ORM =
+            HAS_SPRING && has("org.springframework.orm.jpa.EntityManagerHolder") && has("org.hibernate.Session")
+                    ? ServiceLoader.load(OrmSessions.class, OrmSessions.class.getClassLoader())
+                            .findFirst()
+                            .orElse(null)
+                    : null;
+
+    /** Orders leases and the mapper's reads. It only counts if there is a mapper. */
+    private static final AtomicLong LEASES = new AtomicLong();
 
     /** What two requests must have in common to get the same lease. The command has no wait time. */
     record Request(LeaseKeeper keeper, LeaseCommand.Acquire command, String owner) {}
@@ -43,6 +60,12 @@ public final class DatabaseTransaction {
     private final Set<HeldLease> kept = new LinkedHashSet<>();
     private final Map<Request, Set<HeldLease>> closed = new HashMap<>();
     private final List<Runnable> afterCommit = new ArrayList<>();
+    private final List<Runnable> afterEnd = new ArrayList<>();
+
+    private Snapshots.State snapshot = HAS_JDBC ? Snapshots.State.NOT_YET : Snapshots.State.NEVER;
+
+    /** The leases of its last check, if that has passed and the transaction has not ended. */
+    private List<HeldLease> checked = List.of();
 
     /** The innermost transaction that is suspended while this one runs. */
     private final @Nullable DatabaseTransaction suspended;
@@ -54,9 +77,9 @@ public final class DatabaseTransaction {
         this.enclosing = enclosing;
     }
 
-    private static boolean hasSpring() {
+    private static boolean has(String type) {
         try {
-            Class.forName("org.springframework.transaction.support.TransactionSynchronizationManager");
+            Class.forName(type, false, DatabaseTransaction.class.getClassLoader());
             return true;
         } catch (ClassNotFoundException e) {
             return false;
@@ -80,25 +103,108 @@ public final class DatabaseTransaction {
                 .flatMap(each -> each.afterCommit.stream());
     }
 
-    /** Throws if this thread's transaction has lost a lease. For an adapter that is called later than Spring's callbacks are. */
-    public static void checkCurrent() {
-        DatabaseTransaction current = SpringTransactions.current(false);
-        if (current != null) {
-            current.beforeCommit();
+    // ---- reading
+
+    /**
+     * Prepares the thread's database work for a blocking request. Returns whether the grant will outdate the thread's entities.
+     *
+     * @throws IllegalStateException if its transaction could not see the previous holder's writes
+     */
+    static boolean beforeLease(LeaseSource source, List<Target> targets) {
+        DatabaseTransaction transaction = source.transaction();
+        boolean asksDatabase = transaction != null && transaction.snapshot != Snapshots.State.NEVER;
+        boolean hasSessions = ORM != null && ORM.exist();
+        if (!(asksDatabase || hasSessions) || isProtected(source, targets)) {
+            return false;
+        }
+        if (transaction != null && asksDatabase) {
+            transaction.requireNoSnapshot(targets);
+        }
+        if (ORM != null && hasSessions) {
+            ORM.releaseIdleConnections();
+        }
+        return hasSessions;
+    }
+
+    /** Whether the thread's leases already protect all targets. It has then read their rows under a lease. */
+    private static boolean isProtected(LeaseSource source, List<Target> targets) {
+        List<HeldLease> around = ThreadLeases.protecting();
+        for (Target target : targets) {
+            boolean isProtected = anyProtects(around, source, target);
+            for (DatabaseTransaction each = innermost(); each != null && !isProtected; each = each.suspended) {
+                isProtected = anyProtects(each.kept, source, target);
+            }
+            if (!isProtected) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean anyProtects(Collection<HeldLease> leases, LeaseSource source, Target target) {
+        for (HeldLease lease : leases) {
+            if (lease.protects(source, target) && !lease.releasesEarly() && !lease.mayHaveOtherWriters()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void requireNoSnapshot(List<Target> targets) {
+        if (snapshot == Snapshots.State.NOT_YET) {
+            snapshot = Snapshots.ofThread();
+        }
+        if (snapshot == Snapshots.State.TAKEN) {
+            throw new IllegalStateException("can't lock " + targets + ", because this transaction has already run a"
+                    + " statement or set a savepoint, and its isolation level keeps the snapshot of the first read. It would not see what the"
+                    + " previous holder has committed, so it will roll back. Take the lease first, or use"
+                    + " @Transactional(isolation = READ_COMMITTED). If the lease protects nothing that this transaction reads,"
+                    + " take it with releasingEarly");
         }
     }
 
-    /** Whether this thread's transaction already keeps leases that cover these targets. */
-    public static boolean keepsAll(List<Target> targets) {
-        DatabaseTransaction current = SpringTransactions.current(false);
-        return current != null
-                && targets.stream()
-                        .allMatch(target -> current.kept.stream()
-                                .flatMap(lease -> lease.targets().stream())
-                                .anyMatch(held -> held.covers(target)));
+    static void markEntitiesAsOld() {
+        if (ORM != null) {
+            ORM.markAsOld();
+        }
     }
 
-    // ---- while it runs
+    /** Returns the number of a lease that has just been granted. */
+    static long countLease() {
+        return ORM == null ? 0 : LEASES.incrementAndGet();
+    }
+
+    /** Marks the moment of a read, for {@link #hasLeaseAfter}. */
+    public static long leasesSoFar() {
+        return LEASES.get();
+    }
+
+    /** Whether the thread works under a lease that was granted after this moment, and that its older ones don't cover. */
+    public static boolean hasLeaseAfter(long leasesSoFar) {
+        List<HeldLease> older = ThreadLeases.protecting();
+        for (DatabaseTransaction each = innermost(); each != null; each = each.suspended) {
+            older.addAll(each.kept);
+        }
+        List<HeldLease> newer =
+                older.stream().filter(lease -> lease.number() > leasesSoFar).toList();
+        older.removeIf(lease -> lease.number() > leasesSoFar);
+        return !newer.stream()
+                .allMatch(lease ->
+                        lease.targets().stream().allMatch(target -> anyProtects(older, lease.source(), target)));
+    }
+
+    /** The thread begins to work under a lease that it has not waited for. Its snapshot may be newer than the lease. */
+    static void entered(HeldLease lease, LeaseSource source) {
+        DatabaseTransaction transaction = source.transaction();
+        if (transaction == null || !transaction.kept.contains(lease)) {
+            markEntitiesAsOld();
+        }
+        if (transaction != null) {
+            transaction.keep(lease);
+        }
+    }
+
+    // ---- keeping
 
     void keep(HeldLease lease) {
         if (!kept.contains(lease) && lease.addKeeper()) {
@@ -144,22 +250,31 @@ public final class DatabaseTransaction {
         return afterCommit;
     }
 
+    /** Runs a task when its leases have ended, however it ends. */
+    void afterEnd(Runnable task) {
+        if (enclosing == null) {
+            afterEnd.add(task);
+        } else {
+            enclosing.afterEnd(task);
+        }
+    }
+
     // ---- waiting
 
     /** The wait of a request that names none. */
     Duration defaultWait() {
-        long millis = SpringTransactions.millisLeft().orElse(WAIT.toMillis());
+        long millis = SpringTransactions.millisLeft().orElse(WaitTime.UNSEEN_DEADLOCK.toMillis());
         return Duration.ofMillis(Math.clamp(millis, 1, LeaseCommand.TTL_MILLIS_MAX));
     }
 
     /** Explains the end of a default wait. Returns any other failure as it is. */
     static WhatnotException afterDefaultWait(WhatnotException failure) {
-        return failure.code() != ErrorCode.LOCK_TIMEOUT
+        return failure.code() != ErrorCode.LOCK_TIMEOUT || innermost() == null
                 ? failure
                 : adding(
                         failure,
                         "Inside a transaction the default wait is the rest of its time-out, or else "
-                                + ReadableDuration.of(WAIT)
+                                + ReadableDuration.of(WaitTime.UNSEEN_DEADLOCK)
                                 + ", because the holder may wait for a row or a connection that"
                                 + " this transaction has, and the cluster can't see such a deadlock. Take the lease before"
                                 + " the transaction begins, as @WithLease does, or name a wait time");
@@ -193,22 +308,81 @@ public final class DatabaseTransaction {
                 failure.outcome());
     }
 
-    // ---- ending
+    // ---- committing
 
-    /** Throws if the transaction must not commit. */
+    /** Called among Spring's callbacks before the commit. They come before the mapper's flush, which can wait for row locks. */
     void beforeCommit() {
-        for (HeldLease lease : kept) {
-            if (!lease.isHeld()) {
-                throw new LeaseLostException(
-                        lease.reason(),
-                        "the lease on " + lease.targets()
-                                + " was lost before the commit, so the transaction is rolled back: " + lease.reason()
-                                + ". Repeat the transaction");
-            }
+        check();
+        if (ORM != null && !checked.isEmpty()) {
+            ORM.afterLastFlush(this::checkAgain);
         }
     }
 
-    void ended(boolean hasCommitted) {
+    /**
+     * Flushes and checks the thread's transaction, after all callbacks. For a listener of the transaction manager, which also sees
+     * the transactions that begin under a lease.
+     */
+    public static void flushAndCheck(Runnable flush) {
+        DatabaseTransaction current =
+                SpringTransactions.current(!ThreadLeases.protecting().isEmpty());
+        if (current == null || current.needed().isEmpty()) {
+            return;
+        }
+        current.checked = List.of();
+        if (!SpringTransactions.isReadOnly() && (ORM == null || !ORM.flushManually())) {
+            flush.run();
+        }
+        current.check();
+    }
+
+    /** Repeats the last check of the thread's transaction, for an adapter that has delayed its commit. */
+    public static void checkCurrentAgain() {
+        DatabaseTransaction current = HAS_SPRING ? SpringTransactions.current(false) : null;
+        if (current != null) {
+            current.checkAgain();
+        }
+    }
+
+    private void checkAgain() {
+        if (!checked.isEmpty()) {
+            check();
+        }
+    }
+
+    private List<HeldLease> needed() {
+        List<HeldLease> needed = ThreadLeases.protecting();
+        needed.addAll(kept);
+        return needed;
+    }
+
+    /** Throws if the transaction must not commit. */
+    private void check() {
+        checked = List.of();
+        if (snapshot == Snapshots.State.TAKEN) {
+            throw new IllegalStateException(
+                    "the transaction is rolled back, because it has asked for a lease after its first"
+                            + " statement. Take the lease first, or use @Transactional(isolation = READ_COMMITTED)");
+        }
+        List<HeldLease> needed = needed();
+        for (HeldLease lease : needed) {
+            if (!lease.isHeld() && (lease.isOpen() || kept.contains(lease))) { // another thread may just have closed it
+                throw lease.lostException("the lease on " + lease.targets()
+                        + " was lost before the commit, so the transaction is rolled back: " + lease.reason()
+                        + (lease.isOpen()
+                                ? ". Close the lease, take it again, and repeat the transaction. If it protects no"
+                                        + " transaction of this thread, take it from namespace.releasingEarly()"
+                                : ". Repeat the transaction"));
+            }
+        }
+        checked = needed;
+    }
+
+    /** @param mayWrite false if it is read-only */
+    void ended(boolean hasCommitted, boolean mayWrite) {
+        if (mayWrite) { // JPA reports a rollback also after a commit whose answer was lost
+            checked.forEach(lease -> lease.noteCommits(hasCommitted ? Commits.CERTAIN : Commits.POSSIBLE));
+        }
+        checked = List.of();
         try {
             if (hasCommitted && enclosing != null) {
                 enclosing.afterCommit.addAll(afterCommit);
@@ -223,6 +397,7 @@ public final class DatabaseTransaction {
                 }
             }
             releases.forEach(HeldLease::awaitRelease);
+            afterEnd.forEach(Runnable::run);
         }
     }
 }

@@ -3,12 +3,17 @@ package io.whatnot.client.internal.lease;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.LossReason;
+import io.whatnot.client.Outcome;
 import io.whatnot.client.internal.base.ClientContext;
+import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.callback.ClientFuture;
+import io.whatnot.client.internal.lease.BlockingAsk.Form;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -30,12 +35,39 @@ abstract class HeldLease implements LeaseContext {
     /** {@link #OPEN} until the application closes it, plus a {@link #KEEPER} for each transaction. It stays at 0. */
     private final AtomicInteger users = new AtomicInteger(OPEN);
 
-    // All three are set before the application gets the lease.
+    /** Set before the application gets the lease. */
     private @Nullable ClientLeaseRequest request;
-    /** The owner of the blocking call that has taken it. */
-    private @Nullable String taker;
-    /** The thread that has got it from {@code acquire}, until that thread closes it. */
-    private @Nullable Thread receiver;
+
+    /** Likewise; null after an asynchronous request. */
+    private @Nullable Taking taking;
+
+    /** Likewise; see {@link DatabaseTransaction#countLease}. */
+    private long number;
+
+    /** The calls of other threads than its taker that are running, or that have seen its loss. It has then been handed on. */
+    private final AtomicInteger callsElsewhere = new AtomicInteger();
+
+    private volatile Commits commits = Commits.NONE;
+
+    /** What the transactions under a lease have done, in ascending order. */
+    enum Commits {
+        NONE,
+        POSSIBLE,
+        CERTAIN
+    }
+
+    /**
+     * The blocking call that has taken a lease.
+     *
+     * @param threadOwner the thread's default owner at that time
+     * @param returned completes when no other thread can be working under the lease, with whether one has closed it; null if it was not handed out
+     */
+    private record Taking(
+            Form form,
+            String owner,
+            Thread thread,
+            String threadOwner,
+            @Nullable CompletableFuture<Boolean> returned) {}
 
     HeldLease(ClientContext context) {
         this.context = context;
@@ -61,16 +93,100 @@ abstract class HeldLease implements LeaseContext {
 
     abstract String namespace();
 
-    /** @param owner null for an asynchronous call */
-    final void takenBy(ClientLeaseRequest asked, @Nullable String owner, boolean isHandedOut) {
+    final void takenAsynchronously(ClientLeaseRequest asked) {
         request = asked;
-        taker = owner;
-        receiver = isHandedOut ? Thread.currentThread() : null;
+        number = DatabaseTransaction.countLease();
     }
 
-    /** Whether another thread may be working under it, although this one has acquired it. Requires the client lock. */
-    final boolean mayBeHandedOn() {
-        return Thread.currentThread().equals(receiver) && !context.bodies().runsInThisThread(this);
+    /** The current thread has taken it by a blocking call. */
+    final void takenBy(ClientLeaseRequest asked, Form form, String owner) {
+        boolean hasDefaultOwner = asked.owner() == null;
+        request = asked;
+        number = number == 0 ? DatabaseTransaction.countLease() : number; // a transaction may have kept it
+        taking = new Taking(
+                form,
+                owner,
+                Thread.currentThread(),
+                hasDefaultOwner ? owner : Owners.ofThread(),
+                form == Form.ACQUIRE && hasDefaultOwner ? new CompletableFuture<>() : null);
+        if (form != Form.CALL) {
+            ThreadLeases.add(this);
+        }
+    }
+
+    final LeaseSource source() {
+        return Objects.requireNonNull(request).source();
+    }
+
+    final long number() {
+        return number;
+    }
+
+    final boolean isTakenFor(String threadOwner) {
+        return taking != null && taking.threadOwner.equals(threadOwner);
+    }
+
+    final boolean isOwnedBy(String owner) {
+        return owner.equals(taking != null ? taking.owner : request != null ? request.owner() : null);
+    }
+
+    final boolean isTakenByThisThread() {
+        return taking != null && taking.thread.equals(Thread.currentThread());
+    }
+
+    /** Whether another thread may be working under it, although its owner is the one that has acquired it. */
+    final boolean isHandedOut() {
+        return taking != null && taking.returned != null && !taking.returned.isDone();
+    }
+
+    /** Whether another thread may have written under it since this one has taken it. */
+    final boolean mayHaveOtherWriters() {
+        return taking != null
+                && taking.returned != null
+                && isTakenByThisThread()
+                && taking.returned.getNow(true)
+                && !ThreadLeases.isCalling(this);
+    }
+
+    /** Completes when a lease that was handed out is closed or lost. */
+    final CompletableFuture<?> returnedOrLost() {
+        return CompletableFuture.anyOf(Objects.requireNonNull(Objects.requireNonNull(taking).returned), lost());
+    }
+
+    /** Whether the transactions of the thread that has taken it need it. A {@code Lock} can't be handed on, so they always do. */
+    final boolean protectsItsThread() {
+        return isOpen()
+                && callsElsewhere.get() == 0
+                && (!releasesEarly() || Objects.requireNonNull(taking).form == Form.LOCK);
+    }
+
+    final boolean releasesEarly() {
+        return request != null && request.source().releasesEarly();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // one for each client
+    final boolean isOf(LeaseKeeper keeper) {
+        return context == keeper.context();
+    }
+
+    final boolean isIn(LeaseSource source) {
+        return isOf(source.keeper()) && namespace().equals(source.namespace());
+    }
+
+    /** Whether it already keeps all others from writing what this target protects, in either mode. */
+    final boolean protects(LeaseSource source, Target target) {
+        if (!isIn(source)) {
+            return false;
+        }
+        for (Target held : targets()) {
+            boolean isAround = (held.scope() == Scope.PREFIX && !target.isClaim())
+                    ? target.path().startsWith(held.path())
+                    : (target.scope() == held.scope() && target.path().equals(held.path()));
+            if (isAround && held.isClaim() == target.isClaim()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     final boolean conflictsWith(LeaseCommand.Acquire other) {
@@ -108,7 +224,24 @@ abstract class HeldLease implements LeaseContext {
     }
 
     final LeaseLostException lostException(String message) {
-        return new LeaseLostException(reason(), message);
+        return lostException(reason(), message);
+    }
+
+    private LeaseLostException lostException(LossReason why, String message) {
+        return switch (commits) {
+            case NONE -> new LeaseLostException(why, message);
+            case POSSIBLE ->
+                new LeaseLostException(why, Outcome.UNKNOWN, message + ". A transaction under it may have committed");
+            case CERTAIN ->
+                new LeaseLostException(why, Outcome.UNKNOWN, message + ". A transaction HAS COMMITTED under it before");
+        };
+    }
+
+    /** A transaction that needed it has ended. */
+    final void noteCommits(Commits more) {
+        if (more.compareTo(commits) > 0) {
+            commits = more;
+        }
     }
 
     final LeaseLostException noLongerHeld() {
@@ -117,37 +250,80 @@ abstract class HeldLease implements LeaseContext {
 
     @Override
     public <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
+        if (taking == null || isTakenByThisThread()) {
+            return run(body);
+        }
+        callsElsewhere.incrementAndGet();
+        try {
+            return run(body);
+        } finally {
+            if (isHeld()) {
+                callsElsewhere.decrementAndGet();
+            }
+        }
+    }
+
+    private <T extends @Nullable Object> T run(Callable<T> body) throws Exception {
         if (!isHeld()) {
             throw noLongerHeld();
         }
-        return context.bodies().call(this, body);
+        if (request != null && !isTakenByThisThread() && !ThreadLeases.isCalling(this)) {
+            DatabaseTransaction.entered(this, request.source());
+        }
+        return ThreadLeases.call(
+                this,
+                () -> context.bodies()
+                        .call(
+                                this,
+                                body,
+                                why -> lostException(
+                                        why, "the lease on " + targets() + " was lost during the work: " + why)));
     }
 
     // ---- ending
 
     @Override
     public final CompletableFuture<Void> releaseAsync() {
-        return letGo() ? ClientFuture.of(release(), context.callbacks()) : CompletableFuture.completedFuture(null);
+        Runnable returned = taking == null ? () -> {} : closing();
+        CompletableFuture<Void> release = letGo() ? release() : CompletableFuture.completedFuture(null);
+        release.whenComplete((_, _) -> returned.run());
+        return ClientFuture.of(release, context.callbacks());
     }
 
     @Override
     public final void close() {
-        ClientLeaseRequest asked = request;
-        DatabaseTransaction transaction =
-                asked != null && isOpen() ? asked.source().transaction() : null;
-        if (asked != null && transaction != null) {
-            transaction.closes(this, taker == null ? null : asked.sameAs(taker));
+        Runnable returned = closing();
+        try {
+            if (letGo()) {
+                releaseAndWait();
+            }
+        } finally {
+            returned.run();
         }
-        if (letGo()) {
-            releaseAndWait();
+    }
+
+    /** Lets the thread's transaction keep it. Returns what must run after the release, if it is released now. */
+    private Runnable closing() {
+        if (request == null || !isOpen()) {
+            return () -> {};
         }
+        CompletableFuture<Boolean> back = taking == null ? null : taking.returned;
+        boolean isElsewhere = !isTakenByThisThread();
+        Runnable returned = back == null ? () -> {} : () -> back.complete(isElsewhere);
+        DatabaseTransaction transaction = request.source().transaction();
+        if (transaction == null) {
+            return returned;
+        }
+        transaction.closes(this, taking == null ? null : request.sameAs(taking.owner));
+        if (back == null || !isElsewhere) {
+            return returned;
+        }
+        transaction.afterEnd(returned);
+        return () -> {};
     }
 
     /** Returns whether no transaction keeps it. */
     private boolean letGo() {
-        if (Thread.currentThread().equals(receiver)) {
-            receiver = null;
-        }
         return users.updateAndGet(all -> all & ~OPEN) == 0;
     }
 

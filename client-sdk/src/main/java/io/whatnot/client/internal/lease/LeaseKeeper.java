@@ -96,6 +96,11 @@ public final class LeaseKeeper {
         leases.remove(lease.sequence(), lease);
     }
 
+    /** The thread closes the client, so its later transactions don't rely on the leases that it has left open. */
+    public void forgetThoseOfThisThread() {
+        ThreadLeases.forget(this);
+    }
+
     SessionCapacity capacity() {
         return capacity;
     }

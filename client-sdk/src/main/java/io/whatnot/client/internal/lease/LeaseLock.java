@@ -1,8 +1,6 @@
 package io.whatnot.client.internal.lease;
 
-import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseLostException;
-import io.whatnot.client.LossReason;
 import io.whatnot.client.internal.lease.Holdings.Hold;
 import io.whatnot.client.internal.lease.Holdings.Holder;
 import io.whatnot.core.model.Mode;
@@ -37,7 +35,7 @@ public final class LeaseLock implements Lock {
 
     @Override
     public void lock() {
-        lockUninterruptibly(WaitTime.byDefault(clock));
+        lockUninterruptibly(defaultWait());
     }
 
     @Override
@@ -51,7 +49,7 @@ public final class LeaseLock implements Lock {
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        lockInterruptibly(WaitTime.byDefault(clock));
+        lockInterruptibly(defaultWait());
     }
 
     @Override
@@ -66,8 +64,13 @@ public final class LeaseLock implements Lock {
         return enter(wait, () -> ask(wait).acquire());
     }
 
+    private WaitTime defaultWait() {
+        return WaitTime.byDefault(
+                clock, ThreadLeases.handedOutAgainst(request.source().keeper(), request.command(null)) != null);
+    }
+
     private BlockingAsk ask(WaitTime wait) {
-        return new BlockingAsk(request.waitTimeout(wait.next()), BlockingAsk.Form.SCOPED);
+        return new BlockingAsk(request.waitTimeout(wait.next()), BlockingAsk.Form.LOCK);
     }
 
     private <E extends Exception> boolean enter(WaitTime wait, WaitTime.Attempt<HeldLease, E> acquire) throws E {
@@ -124,9 +127,8 @@ public final class LeaseLock implements Lock {
                 Thread.currentThread(), new Holdings.Place(request.source().namespace(), target.path()), mode);
     }
 
-    private static LeaseLostException lost(LeaseContext lease, String what) {
-        return new LeaseLostException(
-                lease.lost().getNow(LossReason.UNPROVEN), "the lock on " + lease.targets() + " " + what);
+    private static LeaseLostException lost(HeldLease lease, String what) {
+        return lease.lostException("the lock on " + lease.targets() + " " + what);
     }
 
     @Override

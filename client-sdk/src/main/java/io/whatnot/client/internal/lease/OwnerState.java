@@ -9,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,15 +119,6 @@ final class OwnerState {
             }
         }
         return false;
-    }
-
-    /** A lease that conflicts with its request, and that the current thread may have handed to another; null if there is none. */
-    @Nullable
-    HeldLease handedOutLeaseThatBlocks(LeaseCommand.Acquire request) {
-        return Stream.<HeldLease>concat(uses.stream(), ordinaryLeases.stream())
-                .filter(lease -> lease.mayBeHandedOn() && lease.conflictsWith(request))
-                .findFirst()
-                .orElse(null);
     }
 
     /** Turns all its uses into ordinary leases. */

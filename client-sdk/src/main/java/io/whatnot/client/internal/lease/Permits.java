@@ -37,8 +37,7 @@ public final class Permits {
         List<SemaphoreClaim> taken = new ArrayList<>();
         for (Long size = claims.floorKey(released); size != null; size = claims.floorKey(released)) {
             List<SemaphoreClaim> ofSize = Optional.ofNullable(claims.get(size)).orElseThrow();
-            // A session is lost with all its claims, so lost claims are older than held claims.
-            taken.add(ofSize.remove(ofSize.get(0).isHeld() ? ofSize.size() - 1 : 0));
+            taken.add(ofSize.remove(nextIn(ofSize)));
             if (ofSize.isEmpty()) {
                 claims.remove(size);
             }
@@ -46,5 +45,21 @@ public final class Permits {
             acquired -= size;
         }
         return taken;
+    }
+
+    /**
+     * A thread releases its own claim if it has one, because the other threads' transactions check theirs. Otherwise a lost claim
+     * goes first. A session is lost with all its claims, so those are the oldest.
+     */
+    private static int nextIn(List<SemaphoreClaim> claims) {
+        boolean oldestFirst = !claims.getFirst().isHeld();
+        int last = claims.size() - 1;
+        for (int i = 0; i <= last; i++) {
+            int index = oldestFirst ? i : last - i;
+            if (((HeldLease) claims.get(index)).isTakenByThisThread()) {
+                return index;
+            }
+        }
+        return oldestFirst ? 0 : last;
     }
 }

@@ -1,8 +1,6 @@
 package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.ClusterSemaphore;
-import io.whatnot.client.LeaseLostException;
-import io.whatnot.client.LossReason;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.SemaphoreClaim;
 import io.whatnot.client.WhatnotException;
@@ -53,7 +51,7 @@ public final class PoolSemaphore implements ClusterSemaphore {
 
     @Override
     public void acquire(int permits) throws InterruptedException {
-        claimInterruptibly(permits, WaitTime.byDefault(clock));
+        claimInterruptibly(permits, WaitTime.byDefault(clock, false));
     }
 
     @Override
@@ -71,7 +69,7 @@ public final class PoolSemaphore implements ClusterSemaphore {
 
     @Override
     public void acquireUninterruptibly(int permits) {
-        claimUninterruptibly(permits, WaitTime.byDefault(clock));
+        claimUninterruptibly(permits, WaitTime.byDefault(clock, false));
     }
 
     /** Ignores interrupts, like the JDK's semaphores. */
@@ -142,9 +140,8 @@ public final class PoolSemaphore implements ClusterSemaphore {
                 ended.stream().filter(claim -> !claim.isHeld()).toList();
         ended.forEach(SemaphoreClaim::close);
         if (!lost.isEmpty()) {
-            throw new LeaseLostException(
-                    lost.get(0).lost().getNow(LossReason.UNPROVEN),
-                    "permits of the " + pool
+            throw ((HeldLease) lost.get(0))
+                    .lostException("permits of the " + pool
                             + " were lost before they were released: other clients may have had them at the same time");
         }
     }

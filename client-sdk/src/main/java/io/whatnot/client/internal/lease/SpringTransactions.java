@@ -3,9 +3,14 @@ package io.whatnot.client.internal.lease;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -63,16 +68,38 @@ final class SpringTransactions {
                 .toList();
     }
 
+    static boolean isReadOnly() {
+        return TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    }
+
     /**
-     * The rest of the transaction's time-out, which Spring notes only in its resources.
+     * The rest of the transaction's timeout, which Spring notes in its resources.
      *
      * @throws TransactionTimedOutException if that time is over
      */
     static OptionalLong millisLeft() {
-        return TransactionSynchronizationManager.getResourceMap().values().stream()
+        OptionalLong noted = TransactionSynchronizationManager.getResourceMap().values().stream()
                 .filter(resource -> resource instanceof ResourceHolderSupport holder && holder.hasTimeout())
                 .mapToLong(holder -> ((ResourceHolderSupport) holder).getTimeToLiveInMillis())
                 .min();
+        return noted.isPresent() ? noted : Annotation.timeoutMillis();
+    }
+
+    /** JTA has no resource with the timeout, and no getter for it. Only a subclass may read the running annotation. */
+    private abstract static class Annotation extends TransactionAspectSupport {
+        static OptionalLong timeoutMillis() {
+            TransactionInfo running = currentTransactionInfo();
+            TransactionStatus status = running == null ? null : running.getTransactionStatus();
+            if (running == null || status == null || !status.isNewTransaction()) {
+                return OptionalLong.empty();
+            }
+            int seconds =
+                    Objects.requireNonNull(running.getTransactionAttribute()).getTimeout();
+            if (seconds < 0 && running.getTransactionManager() instanceof AbstractPlatformTransactionManager manager) {
+                seconds = manager.getDefaultTimeout();
+            }
+            return seconds <= 0 ? OptionalLong.empty() : OptionalLong.of(TimeUnit.SECONDS.toMillis(seconds));
+        }
     }
 
     /** Has the last place among the callbacks, so that little time is left until the commit. */
@@ -132,7 +159,7 @@ final class SpringTransactions {
 
         @Override
         public void afterCompletion(int status) {
-            transaction.ended(status == STATUS_COMMITTED);
+            transaction.ended(status == STATUS_COMMITTED, !isReadOnly());
         }
     }
 }

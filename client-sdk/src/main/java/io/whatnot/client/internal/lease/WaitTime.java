@@ -13,6 +13,9 @@ import java.util.concurrent.TimeUnit;
  * request waits for at most a day and ends with its session, so one wait may need several requests.
  */
 final class WaitTime {
+    /** The default wait where a deadlock would be invisible to the cluster. */
+    static final Duration UNSEEN_DEADLOCK = Duration.ofSeconds(30);
+
     /** 292 years. */
     private static final long FOREVER = Long.MAX_VALUE;
 
@@ -36,11 +39,13 @@ final class WaitTime {
         this.nanos = Math.max(0, nanos);
     }
 
-    /** Starts the wait of a call that names no time. It has an end only inside a transaction. */
-    static WaitTime byDefault(Scheduler clock) {
+    /** Starts the wait of a call that names no time. It has an end only if the thread may be waiting for itself. */
+    static WaitTime byDefault(Scheduler clock, boolean meetsOwnLease) {
         DatabaseTransaction transaction = DatabaseTransaction.innermost();
-        return new WaitTime(
-                clock, transaction == null ? FOREVER : transaction.defaultWait().toNanos(), true);
+        if (transaction != null) {
+            return new WaitTime(clock, transaction.defaultWait().toNanos(), true);
+        }
+        return new WaitTime(clock, meetsOwnLease ? UNSEEN_DEADLOCK.toNanos() : FOREVER, true);
     }
 
     /** Returns the wait time-out for the next request. It is zero only if the caller asked for that. */

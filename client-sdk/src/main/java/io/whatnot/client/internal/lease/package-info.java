@@ -4,8 +4,8 @@
  * <p>A call for a lease is a {@code LeaseAsk}. It gets a {@code ClientLease} from the cluster, by a {@code LeaseTicket}. If that
  * lease is cached, a {@code CachedLease} keeps it, and each call gets a {@code LeaseUse}.
  *
- * <p>A {@code BlockingAsk} adds what follows from the calling thread: its owner, and its {@code DatabaseTransaction}, which keeps
- * leases until it has ended.
+ * <p>A {@code BlockingAsk} adds what follows from the calling thread: its owner, its {@code ThreadLeases}, and its {@code
+ * DatabaseTransaction}, which commits only while the leases are held.
  *
  * <p>The {@code session} package tracks how long their session lasts.
  */

@@ -51,6 +51,9 @@ public record RunOnce(RecipeContext recipes, Namespace namespace, AbsolutePath p
             }
             job.run(lease);
             recipes.client.bodies().requireOpen(); // the job may have returned early because it was interrupted
+            if (Thread.interrupted()) {
+                throw new InterruptedException("the job at " + path + " was interrupted, so its run does not count");
+            }
             if (transaction == null) {
                 namespace.put(at, Value.of(due.toString()), Put.with().lease(lease));
             } else {

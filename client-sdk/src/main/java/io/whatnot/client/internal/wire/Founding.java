@@ -1,8 +1,9 @@
 package io.whatnot.client.internal.wire;
 
-import io.grpc.Status;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.grpc.Code;
+import io.whatnot.core.grpc.Status;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.GrpcFailures;
@@ -29,7 +30,7 @@ public record Founding(Wire wire, String endpoint, long timeoutMillis) {
         try {
             wire.status(endpoint).get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            boolean isStranger = Status.fromThrowable(e).getCode() == Status.Code.UNAUTHENTICATED;
+            boolean isStranger = Status.of(e).code() == Code.UNAUTHENTICATED;
             throw isStranger
                     ? explained(e)
                     : refused(
@@ -42,9 +43,9 @@ public record Founding(Wire wire, String endpoint, long timeoutMillis) {
     }
 
     private WhatnotException explained(Throwable failure) {
-        Status status = Status.fromThrowable(failure);
-        String refuses = " refuses: " + status.getDescription();
-        return switch (status.getCode()) {
+        Status status = Status.of(failure);
+        String refuses = " refuses: " + status.text();
+        return switch (status.code()) {
             case FAILED_PRECONDITION -> refused(ErrorCode.CONDITION_FAILED, refuses);
             case PERMISSION_DENIED -> refused(ErrorCode.PERMISSION_DENIED, refuses);
             case UNAUTHENTICATED -> refused(ErrorCode.UNAUTHENTICATED, refuses);

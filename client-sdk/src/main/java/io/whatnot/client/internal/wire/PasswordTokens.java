@@ -1,25 +1,28 @@
 package io.whatnot.client.internal.wire;
 
-import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.whatnot.client.Credentials;
+import io.whatnot.core.grpc.Code;
+import io.whatnot.core.grpc.GrpcChannel;
+import io.whatnot.core.grpc.Status;
+import io.whatnot.core.grpc.StatusException;
+import io.whatnot.core.grpc.UnaryReply;
 import io.whatnot.core.model.PasswordHash;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.protocol.v1.WhatnotGrpc;
 import io.whatnot.core.wire.GrpcFailures;
+import io.whatnot.core.wire.Methods;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.Tokens;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Exchanges a password for tokens. One token serves all calls until three quarters of its time are over. */
 public final class PasswordTokens implements Tokens {
-    private static final long LOGIN_SECONDS_MAX = 30;
+    private static final long LOGIN_MILLIS_MAX = 30_000;
     /** If two consecutive tokens are refused within this time of being issued, the client does not try a third. */
     private static final long NEW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -28,9 +31,10 @@ public final class PasswordTokens implements Tokens {
 
     private final Credentials.Password password;
     private final LongSupplier nanoTime;
+    private final BiFunction<GrpcChannel, V1.LoginRequest, CompletableFuture<V1.LoginReply>> logins;
     private @Nullable CompletableFuture<Issued> latest;
     /** The last refusal by each node since a login has succeeded. */
-    private final Map<Channel, Refusal> refusals = new WeakHashMap<>();
+    private final Map<GrpcChannel, Refusal> refusals = new WeakHashMap<>();
 
     private long loginStartNanos;
     private boolean wasRefusedWhenNew;
@@ -46,19 +50,27 @@ public final class PasswordTokens implements Tokens {
      * @param nanoTime a clock that never goes back
      */
     public PasswordTokens(Credentials.Password password, LongSupplier nanoTime) {
+        this(password, nanoTime, PasswordTokens::call);
+    }
+
+    PasswordTokens(
+            Credentials.Password password,
+            LongSupplier nanoTime,
+            BiFunction<GrpcChannel, V1.LoginRequest, CompletableFuture<V1.LoginReply>> logins) {
+        this.logins = logins;
         this.password = password;
         this.nanoTime = nanoTime;
     }
 
     @Override
-    public CompletableFuture<String> next(Channel channel) {
+    public CompletableFuture<String> next(GrpcChannel channel) {
         CompletableFuture<Issued> wanted;
         boolean isNew = false;
         synchronized (this) {
             Refusal refusal = refusals.get(channel);
             if (refusal != null && refusal.isUntold) {
                 refusals.put(channel, new Refusal(refusal.status, false));
-                return CompletableFuture.failedFuture(refusal.status.asRuntimeException());
+                return CompletableFuture.failedFuture(new StatusException(refusal.status));
             }
             wanted = latest;
             if (wanted == null || isOver(wanted)) {
@@ -99,22 +111,22 @@ public final class PasswordTokens implements Tokens {
      * Returns what the calls learn of a failed login. After a few refusals, a node answers most logins with UNAVAILABLE,
      * and a watch that keeps trying could get all the other answers. So a refusal stands until the node checks again.
      */
-    private synchronized Throwable failed(Channel channel, long startNanos, Throwable error) {
-        Status status = Status.fromThrowable(error);
+    private synchronized Throwable failed(GrpcChannel channel, long startNanos, Throwable error) {
+        Status status = Status.of(error);
         Refusal last = refusals.get(channel);
-        if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+        if (status.code() == Code.UNAUTHENTICATED) {
             refusals.put(channel, new Refusal(status, nanoTime.getAsLong() - startNanos >= LOGIN_SHARED_NANOS));
-        } else if (status.getCode() == Status.Code.UNAVAILABLE && last != null) {
+        } else if (status.code() == Code.UNAVAILABLE && last != null) {
             StreamFailure now = GrpcFailures.of(error);
             if (now.reason() != StreamFailure.Reason.BROKE) {
-                String both = last.status.getDescription() + "; since then: " + now.message();
-                return last.status.withDescription(both).asRuntimeException();
+                String both = last.status.text() + "; since then: " + now.message();
+                return new StatusException(last.status.code(), both);
             }
         }
         return error;
     }
 
-    private void login(Channel channel, CompletableFuture<Issued> wanted) {
+    private void login(GrpcChannel channel, CompletableFuture<Issued> wanted) {
         String text = password.password();
         String asWritten = password.asWritten();
         boolean differs = !asWritten.equals(text) && asWritten.length() <= PasswordHash.PASSWORD_MAX;
@@ -124,26 +136,25 @@ public final class PasswordTokens implements Tokens {
                 .setPassword(text)
                 .setAsWritten(differs ? asWritten : "")
                 .build();
-        WhatnotGrpc.newStub(channel)
-                .withDeadlineAfter(LOGIN_SECONDS_MAX, TimeUnit.SECONDS)
-                .login(request, new StreamObserver<>() {
-                    @Override
-                    public void onNext(V1.LoginReply reply) {
-                        long now = nanoTime.getAsLong();
-                        long used = TimeUnit.MILLISECONDS.toNanos(reply.getValid()) / 4 * 3;
-                        issued(wanted, new Issued(reply.getToken(), now, now + used));
-                    }
+        var _ = logins.apply(channel, request).whenComplete((reply, error) -> {
+            if (error == null) {
+                long now = nanoTime.getAsLong();
+                long used = TimeUnit.MILLISECONDS.toNanos(reply.getValid()) / 4 * 3;
+                issued(wanted, new Issued(reply.getToken(), now, now + used));
+            } else {
+                wanted.completeExceptionally(failed(channel, startNanos, error));
+            }
+        });
+    }
 
-                    @Override
-                    public void onError(Throwable error) {
-                        wanted.completeExceptionally(failed(channel, startNanos, error));
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        wanted.completeExceptionally(new IllegalStateException("the node gave no token"));
-                    }
-                });
+    private static CompletableFuture<V1.LoginReply> call(GrpcChannel channel, V1.LoginRequest request) {
+        return UnaryReply.call(
+                channel,
+                Methods.LOGIN,
+                request,
+                V1.LoginReply.parser(),
+                LOGIN_MILLIS_MAX,
+                call -> call.start(Map.of()));
     }
 
     @Override

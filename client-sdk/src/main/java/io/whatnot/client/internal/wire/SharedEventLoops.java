@@ -1,15 +1,15 @@
 package io.whatnot.client.internal.wire;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.whatnot.core.grpc.LastingLoops;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loops of all clients in this process. Their threads start with the first connections, and end when the last client is closed. gRPC's own
- * would live a second longer: an application server would report them as leaked, and the JVM would wait 0.3 s for them when it exits.
+ * The event loops of all clients in this process. Their threads start with the first connections, and end when the last client is closed. If they
+ * lived longer, an application server would report them as leaked, and the JVM would wait 0.3 s for them when it exits.
  */
 final class SharedEventLoops {
     /** Netty's quiet period: at shutdown, it keeps running tasks until none arrives for this long. */
@@ -24,10 +24,9 @@ final class SharedEventLoops {
     private @Nullable EventLoopGroup group;
 
     /** Returns the event loops. Call {@link #release} exactly once for each call. */
-    @SuppressWarnings("deprecation") // Spring Boot 3 brings Netty 4.1, which has only NioEventLoopGroup
     synchronized EventLoopGroup acquire() {
         if (users++ == 0) {
-            group = new NioEventLoopGroup(0, new DefaultThreadFactory("whatnot-client-io", true));
+            group = LastingLoops.ofJdk(0, new DefaultThreadFactory("whatnot-client-io", true));
         }
         return Objects.requireNonNull(group);
     }

@@ -1,7 +1,7 @@
 package io.whatnot.client.internal.wire;
 
-import io.grpc.Channel;
 import io.whatnot.client.Credentials;
+import io.whatnot.core.grpc.GrpcChannel;
 import io.whatnot.core.wire.Tokens;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,7 +22,7 @@ public final class SuppliedTokens implements Tokens {
     }
 
     @Override
-    public CompletableFuture<String> next(Channel channel) {
+    public CompletableFuture<String> next(GrpcChannel channel) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     String supplied = credentials.tokens().get();

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Server;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.whatnot.core.grpc.GrpcChannel;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.protocol.v1.WhatnotGrpc;
+import io.whatnot.core.testing.Wires;
+import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.GrpcWire;
@@ -16,7 +18,9 @@ import io.whatnot.core.wire.StreamFailure;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -76,18 +80,16 @@ final class ChannelShortageTest {
                 .build()
                 .start();
         AtomicBoolean noThreads = new AtomicBoolean(true);
-        GrpcWire wire = new GrpcWire(
-                endpoint -> NettyChannelBuilder.forTarget("dns:///" + endpoint)
-                        .usePlaintext()
-                        .directExecutor()
-                        .offloadExecutor(task -> {
-                            if (noThreads.get()) {
-                                throw new OutOfMemoryError("unable to create native thread, the test pretends");
-                            }
-                            new Thread(task, "test-resolver").start();
-                        })
-                        .build(),
-                NettyChannels::callingLoop);
+        Executor resolver = task -> {
+            if (noThreads.get()) {
+                throw new OutOfMemoryError("unable to create native thread, the test pretends");
+            }
+            new Thread(task, "test-resolver").start();
+        };
+        GrpcChannel.Options usual = Wires.options(null, System::nanoTime);
+        GrpcWire wire = new GrpcWire(endpoint -> Endpoints.channel(
+                endpoint,
+                new GrpcChannel.Options(usual.loop(), usual.sockets(), resolver, null, usual.limits(), Map.of())));
         try {
             String endpoint = "localhost:" + server.getPort();
             assertThat(isAnswered(wire, endpoint)).isFalse();

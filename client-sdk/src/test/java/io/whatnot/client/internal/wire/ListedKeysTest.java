@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Server;
+import io.grpc.TlsServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.OpenSsl;
+import io.whatnot.core.grpc.TlsCredentials;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.GrpcFailures;
@@ -23,9 +25,14 @@ final class ListedKeysTest {
     @CsvSource({"UNKNOWN,OWN_CERTIFICATE_UNCHECKED", "NOT_LISTED,OWN_CERTIFICATE_REFUSED"})
     void theAlertTellsTheVerdict(ListedKeys.Verdict verdict, StreamFailure.Reason reason) throws Exception {
         assertThat(OpenSsl.isAvailable()).isFalse();
+        TlsCredentials own = new CurrentSecret(ClusterSecret.create("shop"), any -> verdict).forPeers();
         Server server = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        new CurrentSecret(ClusterSecret.create("shop"), any -> verdict).forPeers())
+                        TlsServerCredentials.newBuilder()
+                                .keyManager(own.identity())
+                                .trustManager(own.trust())
+                                .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
+                                .build())
                 .build()
                 .start();
         try (NettyChannels channels = new NettyChannels(

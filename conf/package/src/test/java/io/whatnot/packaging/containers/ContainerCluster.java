@@ -8,9 +8,9 @@ import com.github.dockerjava.api.model.Network.Ipam;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Tls;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.GrpcWire;
-import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +44,7 @@ final class ContainerCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final DockerClient docker = DockerClientFactory.instance().client();
-    private final GrpcWire wire = new GrpcWire(
-            endpoint -> PeerChannels.open(endpoint, ClusterSecret.parse(SECRET).toNodes()), PeerChannels::callingLoop);
+    private final GrpcWire wire = Wires.with(ClusterSecret.parse(SECRET).toNodes());
     private final Network network;
     private final List<String> addresses;
     private final List<GenericContainer<?>> nodes = new ArrayList<>();

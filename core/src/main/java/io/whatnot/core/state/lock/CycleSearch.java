@@ -55,11 +55,13 @@ public final class CycleSearch {
 
     // ---- deadlocks
 
-    private static List<ResolveWaits> commands(List<Cycle> found) {
+    private List<ResolveWaits> commands(List<Cycle> found) {
         List<ResolveWaits> commands = new ArrayList<>();
         for (int from = 0, to = 0; from < found.size(); from = to) {
             for (int named = 0; to < found.size() && named < ResolveWaits.REQUESTS_MAX; to++) {
-                named += found.get(to).requests().size();
+                named += found.get(to).requests().stream()
+                        .mapToInt(arrival -> locks.byArrival(arrival).weight())
+                        .sum();
             }
             commands.add(new ResolveWaits(found.subList(from, to), List.of()));
         }
@@ -122,12 +124,13 @@ public final class CycleSearch {
 
     private Cycle listed(List<Integer> cycle) {
         int youngest = cycle.indexOf(Collections.max(cycle));
-        return new Cycle(
-                cycle.size(),
-                IntStream.range(0, Math.min(cycle.size(), ResolveWaits.REQUESTS_MAX))
-                        .mapToObj(i -> waits.request(cycle.get((youngest + i) % cycle.size()))
-                                .arrival())
-                        .toList());
+        List<Long> listed = new ArrayList<>();
+        for (int named = 0; listed.size() < cycle.size() && named < ResolveWaits.REQUESTS_MAX; ) {
+            WaitingRequest request = waits.request(cycle.get((youngest + listed.size()) % cycle.size()));
+            listed.add(request.arrival());
+            named += request.weight();
+        }
+        return new Cycle(cycle.size(), listed);
     }
 
     // ---- overtakers

@@ -101,6 +101,9 @@ final class DeadlockSearch {
 
     private void look(Node node) {
         WaitingRequest request = node.request;
+        if (!budget.takeFor(request)) {
+            return;
+        }
         for (Target target : request.targets()) {
             // An owner that waits for a pool of size 1 while it holds a claim on it deadlocks with itself.
             locks.waitedFor(request.namespace(), target, budget, (id, owner) -> {

@@ -289,7 +289,8 @@ public final class Locks {
         if (count == 0) {
             return false;
         }
-        if (count <= LeaseCommand.TARGETS_MAX) { // as many as an owner without a label can hold
+        // An owner without a label is not in the holdings, and holds at most one lease.
+        if (count <= (owner.hasLabel() ? LeaseCommand.NARROW_TARGETS_MAX : LeaseCommand.TARGETS_MAX)) {
             return !holders.visitOthers(namespace, target, owner, (id, other) -> false);
         }
         return !holdings.hasAny(owner) || count > holdings.countAgainst(owner, namespace, target);

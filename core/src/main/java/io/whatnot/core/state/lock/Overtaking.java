@@ -22,6 +22,9 @@ final class Overtaking {
     /** The request's owner, and some of the owners that wait for it, directly or through each other. */
     private final List<Owner> owners = new ArrayList<>();
 
+    /** Some of the targets that these owners hold in the request's namespace. */
+    private final List<Target> someHeld = new ArrayList<>();
+
     private Overtaking(Locks locks, WaitingRequest asked) {
         this.locks = locks;
         this.asked = asked;
@@ -44,6 +47,9 @@ final class Overtaking {
         owners.add(asked.owner());
         for (int i = 0; i < owners.size() && targetsLeft > 0; i++) {
             locks.holdings().visit(owners.get(i), (lease, namespace, held) -> {
+                if (!held.isClaim() && namespace.equals(asked.namespace())) {
+                    someHeld.add(held);
+                }
                 long oldest = held.isClaim() ? Queues.NONE : locks.queues().nextAgainst(namespace, held, 0);
                 if (oldest != Queues.NONE
                         && !owners.contains(locks.byArrival(oldest).owner())) {
@@ -74,6 +80,11 @@ final class Overtaking {
             return false;
         }
         WaitingRequest request = locks.byArrival(arrival);
+        if (request.weight() > 1) { // looking up each of its targets would be too slow
+            locks.countSteps(request.targets().size());
+            return request.owner().equals(asked.owner())
+                    || someHeld.stream().anyMatch(held -> conflicts(request, held));
+        }
         long oldest = arrival;
         for (Target target : request.targets()) {
             if (request.owner().equals(asked.owner()) || isHeldByOwners(target)) {
@@ -82,6 +93,10 @@ final class Overtaking {
             oldest = Math.min(oldest, locks.queues().nextAgainst(asked.namespace(), target, 0));
         }
         return oldest < arrival && waitsForOwner(oldest);
+    }
+
+    private static boolean conflicts(WaitingRequest request, Target held) {
+        return request.targets().stream().anyMatch(held::conflictsWith);
     }
 
     private boolean isHeldByOwners(Target target) {

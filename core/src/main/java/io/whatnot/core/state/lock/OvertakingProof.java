@@ -33,6 +33,7 @@ final class OvertakingProof {
     private int requestCount;
 
     private int holdCount;
+    private int overtakersWeight;
 
     OvertakingProof(SearchGraph waits, SearchGraph.Paths paths) {
         this.waits = waits;
@@ -45,7 +46,7 @@ final class OvertakingProof {
      * @param group waits for a lease of the overtaker's owner
      */
     boolean add(int overtaker, int group) {
-        if (overtakers.size() == ResolveWaits.REQUESTS_MAX) {
+        if (overtakersWeight >= ResolveWaits.REQUESTS_MAX) {
             return false;
         }
         holds.add(waits.holdOf(group, overtaker));
@@ -55,6 +56,7 @@ final class OvertakingProof {
             return false;
         }
         overtakers.add(waits.request(overtaker).arrival());
+        overtakersWeight += waits.request(overtaker).weight();
         requestCount = requests.size();
         holdCount = holds.size();
         return true;

@@ -1,5 +1,7 @@
 package io.whatnot.core.state.lock;
 
+import io.whatnot.core.model.LeaseCommand;
+
 /**
  * The steps that the searches for one decision may still take. A step is a look at one edge of the wait-for graph. All
  * nodes count alike, so they give up at the same point. {@link CycleSearch} decides what they leave open.
@@ -44,6 +46,12 @@ final class SearchBudget {
         locks.countSteps(steps);
         left -= steps;
         return left >= 0;
+    }
+
+    /** Takes the steps for a look at all targets of a request, which only count if it is wide. Returns whether to go on. */
+    boolean takeFor(WaitingRequest request) {
+        int width = request.targets().size();
+        return width <= LeaseCommand.NARROW_TARGETS_MAX || take(width);
     }
 
     /** Gives up at once before a group of this size that is too large. Returns whether to go on. */

@@ -122,6 +122,9 @@ final class WaitSearch {
         }
         Node node = new Node(request);
         nodes.put(request.arrival(), node);
+        if (!budget.takeFor(request)) {
+            return node;
+        }
         for (Target target : request.targets()) {
             locks.waitedFor(request.namespace(), target, budget, (id, owner) -> {
                 if (!owner.equals(request.owner()) && node.holders.add(owner)) {

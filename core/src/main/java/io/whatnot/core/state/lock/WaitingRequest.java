@@ -1,5 +1,6 @@
 package io.whatnot.core.state.lock;
 
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Target;
 import java.util.List;
@@ -30,7 +31,7 @@ public record WaitingRequest(
         String label,
         boolean cached) {
     /** An arrival number greater than that of any queued request. */
-    public static final long NOT_ARRIVED = Long.MAX_VALUE >>> 4;
+    public static final long NOT_ARRIVED = Long.MAX_VALUE / LeaseCommand.TARGETS_MAX;
 
     /** A request for an ordinary lease. */
     public WaitingRequest(
@@ -49,6 +50,11 @@ public record WaitingRequest(
     /** Whether it is for slots of a pool. */
     public boolean isClaim() {
         return targets.get(0).isClaim();
+    }
+
+    /** For how many requests it counts in a command of the leader. Only a wide one counts for several. */
+    int weight() {
+        return Math.ceilDiv(targets.size(), LeaseCommand.NARROW_TARGETS_MAX);
     }
 
     /** The targets to lock; empty for a claim. */

@@ -9,6 +9,7 @@ import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.KeyComparison;
 import io.whatnot.core.model.KeyOperation;
 import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.PoolCommand;
@@ -20,8 +21,10 @@ import io.whatnot.core.model.Transaction;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.keys.KeyLease;
 import io.whatnot.core.state.keys.KeySpace;
+import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
+import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.rules.KeyTree;
 import io.whatnot.core.state.session.Session;
 import java.util.List;
@@ -45,7 +48,19 @@ public final class WorkEstimate {
     public static long of(State state, Request request) {
         Command command = request.command();
         if (command instanceof LeaseCommand.Acquire acquire) {
-            return skippedLocks(state, request, acquire.namespace(), acquire.targets());
+            return ifWide(acquire.targets()) + skippedLocks(state, request, acquire.namespace(), acquire.targets());
+        }
+        if (command instanceof LeaseCommand.Release release) {
+            return ifWide(state, new LeaseId(request.session(), release.lease()));
+        }
+        if (command instanceof LeaseCommand.Cancel cancel) {
+            return ifWide(state, new LeaseId(request.session(), cancel.request()));
+        }
+        if (command instanceof LeaseCommand.Adopt adopt) {
+            return ifWide(state, new LeaseId(request.session(), adopt.lease()));
+        }
+        if (command instanceof AdminCommand.Revoke revoke) {
+            return ifWide(state, revoke.lease());
         }
         if (command instanceof ElementCommand element) {
             return of(state, request, element);
@@ -65,7 +80,10 @@ public final class WorkEstimate {
             return owned(state, request.session());
         }
         if (command instanceof SessionCommand.Reclaim reclaim) {
-            return reclaim.held().size() + owned(state, reclaim.session());
+            return reclaim.held().stream()
+                            .mapToLong(held -> 1 + ifWide(held.lease().targets()))
+                            .sum()
+                    + owned(state, reclaim.session());
         }
         if (command instanceof PoolCommand pool) {
             Pools.Pool present = state.locks.pools().at(new Pools.Place(pool.namespace(), pool.path()));
@@ -81,7 +99,7 @@ public final class WorkEstimate {
         }
         boolean mayTouchAll = command instanceof AccessCommand
                 || command instanceof ClusterCommand.ResolveWaits
-                || (command instanceof AdminCommand && !(command instanceof AdminCommand.Revoke));
+                || command instanceof AdminCommand;
         return mayTouchAll ? ENTRY_MAX : 0;
     }
 
@@ -95,6 +113,17 @@ public final class WorkEstimate {
                 : KeyTree.subtree(delete.path()).stream().mapToLong(keys::count).sum();
         Target prefix = new Target(delete.path(), Scope.PREFIX, Mode.EXCLUSIVE);
         return below + skippedLocks(state, request, delete.namespace(), List.of(prefix));
+    }
+
+    private static long ifWide(State state, LeaseId id) {
+        Lease lease = state.locks.lease(id);
+        WaitingRequest waiting = lease == null ? state.locks.waiting(id) : null;
+        return lease != null ? ifWide(lease.targets()) : waiting != null ? ifWide(waiting.targets()) : 0;
+    }
+
+    /** Its targets go into several indexes, and a request that waits also searches from each. */
+    private static long ifWide(List<Target> targets) {
+        return targets.size() > LeaseCommand.NARROW_TARGETS_MAX ? 2L * targets.size() : 0;
     }
 
     /** A refusal lists the blockers, and has to pass the requesting owner's own locks for that. */

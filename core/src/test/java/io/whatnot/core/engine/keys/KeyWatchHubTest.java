@@ -468,7 +468,7 @@ final class KeyWatchHubTest {
 
     /** With a comparison of each change and watch, this would take hours. */
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void aStreamHasAHundredThousandWatchesOfRanges() {
         int count = KeyWatchQuota.STREAM_WATCHES_MAX;
         RecordingSink client = node.open();

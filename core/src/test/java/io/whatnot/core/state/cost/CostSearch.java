@@ -84,6 +84,43 @@ public final class CostSearch implements Function<Object, String> {
                     group(ONE, element("/a/-1"), null, CANCEL),
                     group(MANY, element("/a/#"), element("/a/<"), RELEASE))));
 
+    static {
+        for (String name :
+                List.of("a chain", "readers and writers", "readers that all upgrade", "workers behind a backup")) {
+            Shape narrow = KNOWN.get(name);
+            List<Group> wide = narrow.groups().stream().map(Group::widened).toList();
+            KNOWN.put(name + ", with wide leases", new Shape(wide, false, 1_024, Shape.Chore.NONE, 2));
+        }
+        KNOWN.put(
+                "readers that overtake wide requests",
+                new Shape(
+                        List.of(
+                                group(ONE, null, prefix("/a"), CANCEL),
+                                new Group(
+                                        Shape.Size.WIDE,
+                                        NOTHING,
+                                        false,
+                                        List.of(prefix("/b"), element("/a/@")),
+                                        EXPIRE),
+                                group(MANY, prefix("/b").shared(), prefix("/a"), CANCEL)),
+                        false,
+                        1,
+                        Shape.Chore.NONE,
+                        2));
+        KNOWN.put(
+                "a crowd that searches through wide requests",
+                new Shape(
+                        List.of(
+                                group(ONE, element("/a/-1"), null, CANCEL),
+                                group(Shape.Size.WIDE, element("/a/#"), element("/a/<"), RELEASE),
+                                group(MANY, element("/b/#"), element("/a/15"), RELEASE),
+                                group(MANY, null, element("/b/#"), RELEASE)),
+                        false,
+                        1_024,
+                        Shape.Chore.NONE,
+                        2));
+    }
+
     private static Group jobs() {
         return group(MANY, element("/a/@"), null, RELEASE);
     }

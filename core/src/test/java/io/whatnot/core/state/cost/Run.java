@@ -175,8 +175,9 @@ final class Run {
         Group group = shape.groups().get(g);
         List<Member> all = new ArrayList<>();
         Client client = null;
-        for (int i = 0; i < (group.size() == Size.ONE ? 1 : size); i++) {
-            if (i == 0 || (i % OWNERS_OF_A_SESSION == 0 && group.size() == Size.MANY)) {
+        boolean isWide = group.size() == Size.WIDE;
+        for (int i = 0; i < (group.size() == Size.ONE ? 1 : isWide ? size / 25 : size); i++) {
+            if (i == 0 || isWide || (i % OWNERS_OF_A_SESSION == 0 && group.size() == Size.MANY)) {
                 client = new Client(millisUntil(g, Ending.EXPIRE));
             }
             Member member = new Member();
@@ -223,7 +224,7 @@ final class Run {
         leader.drain();
     }
 
-    private static List<Target> targets(List<Target> patterns, int g, int i, String use) {
+    private List<Target> targets(List<Target> patterns, int g, int i, String use) {
         Map<String, Target> targets = new TreeMap<>();
         for (Target pattern : patterns) {
             String path = pattern.path()
@@ -234,7 +235,12 @@ final class Run {
                     .replace("@", use + g + "-" + i);
             targets.put(path, new Target(path(path), pattern.scope(), pattern.mode(), pattern.slots(), null));
         }
-        return List.copyOf(targets.values());
+        List<Target> all = new ArrayList<>();
+        while (shape.groups().get(g).size() == Size.WIDE && all.size() + targets.size() < LeaseCommand.TARGETS_MAX) {
+            all.add(Target.element("/wide/" + use + g + "-" + i + "/" + all.size()));
+        }
+        all.addAll(targets.values());
+        return all;
     }
 
     private void doChore(Client operator) {

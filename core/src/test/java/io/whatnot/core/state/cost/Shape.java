@@ -24,6 +24,11 @@ record Shape(List<Group> groups, boolean isInterleaved, int batch, Chore chore, 
      * @param asks what each then waits for; perhaps nothing
      */
     record Group(Size size, List<Target> holds, boolean isCached, List<Target> asks, Ending ending) {
+        Group widened() {
+            boolean hasClaim = Stream.concat(holds.stream(), asks.stream()).anyMatch(Target::isClaim);
+            return size != Size.MANY || hasClaim ? this : new Group(Size.WIDE, holds, isCached, asks, ending);
+        }
+
         @Override
         public String toString() {
             return size
@@ -36,7 +41,9 @@ record Shape(List<Group> groups, boolean isInterleaved, int batch, Chore chore, 
         ONE,
         MANY,
         /** A single owner that does as much as many do. It can wait only once, so it mostly tries. */
-        ONE_AS_MANY
+        ONE_AS_MANY,
+        /** Fewer owners, whose leases have the most targets: 255 paths of their own, and then the group's. */
+        WIDE
     }
 
     enum Ending {
@@ -70,6 +77,11 @@ record Shape(List<Group> groups, boolean isInterleaved, int batch, Chore chore, 
         List<Group> groups = Stream.generate(() -> group(random))
                 .limit(2 + random.nextInt(4))
                 .toList();
+        if (seed % 4 == 3) {
+            groups = groups.stream()
+                    .map(group -> random.nextBoolean() ? group.widened() : group)
+                    .toList();
+        }
         Chore chore = random.nextInt(3) == 0 ? any(random, Chore.values()) : Chore.NONE;
         return new Shape(groups, random.nextInt(3) == 0, any(random, 1, 16, 1_024), chore, random.nextLong());
     }

@@ -268,7 +268,7 @@ public final class SimulatedLog {
                     }
                 });
             } else if (port != next) {
-                port.follow(null, chance.nextLong(100 * MILLI));
+                port.loseLeader(term, chance.nextLong(100 * MILLI));
             }
             if (port != next) {
                 port.followLeader(term, 100 * MILLI + chance.nextLong(200 * MILLI));
@@ -399,6 +399,9 @@ public final class SimulatedLog {
         private long applied;
         /** The term it was told that it leads in; 0 if it was told otherwise since. */
         private long toldTerm;
+
+        /** The term of the last leader that it has heard of. */
+        private long followedTerm;
 
         private long isolatedUntil;
         private long lagsUntil;
@@ -672,10 +675,11 @@ public final class SimulatedLog {
             }
         }
 
-        private void follow(@Nullable String endpoint, long delayNanos) {
+        /** It notices the election. After a stall this task can come last, and must not undo what it has heard since. */
+        private void loseLeader(long ofTerm, long delayNanos) {
             process.after(delayNanos, () -> {
-                if (!closed && toldTerm == 0 && this != leader) {
-                    told().following(endpoint);
+                if (!closed && toldTerm == 0 && this != leader && followedTerm < ofTerm) {
+                    told().following(null);
                 }
             });
         }
@@ -689,6 +693,7 @@ public final class SimulatedLog {
                 if (isIsolated() || toldTerm != 0) {
                     followLeader(ofTerm, 100 * MILLI);
                 } else {
+                    followedTerm = ofTerm;
                     told().following(leader.endpoint);
                 }
             });

@@ -1,19 +1,20 @@
 package io.whatnot.node.members.elastic;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.time.SystemScheduler;
+import io.whatnot.core.time.Waits;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.base.Records;
 import io.whatnot.node.members.elastic.seat.Host;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -44,10 +45,7 @@ public final class Instance implements AutoCloseable {
             2,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(PLATFORM_CALLS_MAX),
-            new ThreadFactoryBuilder()
-                    .setNameFormat("whatnot-platform-%d")
-                    .setDaemon(true)
-                    .build());
+            Thread.ofPlatform().name("whatnot-platform-", 0).daemon().factory());
     private boolean isClosed;
 
     /**
@@ -124,16 +122,16 @@ public final class Instance implements AutoCloseable {
     private void await(Supplier<CompletableFuture<Boolean>> onLoop, long millis) {
         CompletableFuture<Boolean> left =
                 CompletableFuture.supplyAsync(onLoop, loop).thenCompose(Function.identity());
-        for (long patience = millis; ; patience = STOP_MILLIS) {
-            try {
-                Uninterruptibles.getUninterruptibly(left, patience, TimeUnit.MILLISECONDS);
-                return;
-            } catch (ExecutionException | TimeoutException e) {
-                if (left.isCompletedExceptionally() || !participant.staysLonger()) {
-                    LOG.warn("this instance could not leave its cluster in order", e);
-                    return;
-                }
-            }
+        CountDownLatch over = new CountDownLatch(1);
+        var _ = left.whenComplete((_, _) -> over.countDown());
+        long patience = millis;
+        while (!Waits.uninterruptibly(over, Duration.ofMillis(patience)) && participant.staysLonger()) {
+            patience = STOP_MILLIS;
+        }
+        if (left.state() != Future.State.SUCCESS) {
+            LOG.warn(
+                    "this instance could not leave its cluster in order",
+                    left.isCompletedExceptionally() ? left.exceptionNow() : new TimeoutException());
         }
     }
 }

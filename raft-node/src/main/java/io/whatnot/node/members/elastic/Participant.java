@@ -1,6 +1,5 @@
 package io.whatnot.node.members.elastic;
 
-import com.google.common.collect.Sets;
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Secret;
@@ -33,7 +32,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -223,8 +221,10 @@ final class Participant {
         if (self.replica() == Report.Replica.RUNNING
                 && !self.isLeaving()
                 && membership.voters().contains(self.id())) {
-            for (MemberId voter : Sets.difference(membership.voters(), Set.of(self.id()))) {
-                self.seat().keepConnections(voter);
+            for (MemberId voter : membership.voters()) {
+                if (!voter.equals(self.id())) {
+                    self.seat().keepConnections(voter);
+                }
                 calls.keepConnection(voter.endpoint());
             }
         }

@@ -1,7 +1,5 @@
 package io.whatnot.node.port.http;
 
-import io.grpc.ServerCredentials;
-import io.grpc.TlsServerCredentials;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
@@ -13,10 +11,10 @@ import io.netty.handler.codec.CodecException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.flow.FlowControlHandler;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.grpc.TlsContext;
+import io.whatnot.core.grpc.TlsCredentials;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.Wire;
 import io.whatnot.node.access.Authenticator;
@@ -75,14 +73,13 @@ public final class AdminServer implements AutoCloseable {
      * @param credentials how connections are secured
      * @throws IOException if the address can't be listened at, usually because the port is taken
      */
-    public AdminServer(InetSocketAddress address, ServerCredentials credentials, Node node) throws IOException {
-        SslContext tls = tls(credentials);
+    public AdminServer(InetSocketAddress address, @Nullable TlsCredentials credentials, Node node) throws IOException {
+        TlsContext tls = NodeTransport.withHealthChecks(credentials);
         this.routes = new Routes(
                 new Authenticator(node.cluster, node.hosts, node.gatekeeper),
                 node.gatekeeper,
                 new OwnHosts(address.getHostString(), node.hosts::names),
-                credentials instanceof TlsServerCredentials secured
-                        && secured.getClientAuth() == TlsServerCredentials.ClientAuth.REQUIRE,
+                credentials != null && credentials.isStrict(),
                 node.engine.unread());
         this.metrics = new Metrics(node.engine, node.status);
         new HealthChecks(node.engine, node.status).addTo(routes);
@@ -110,18 +107,9 @@ public final class AdminServer implements AutoCloseable {
         this.sampling = activity.start(channel.eventLoop(), node.engine::status);
     }
 
-    private static @Nullable SslContext tls(ServerCredentials credentials) throws IOException {
-        if (!(credentials instanceof TlsServerCredentials tls)) {
-            return null;
-        }
-        return NodeTransport.serverTls(tls)
-                .clientAuth(ClientAuth.OPTIONAL) // Routes demands a required certificate, except for health checks
-                .build();
-    }
-
-    private void prepare(Channel connection, @Nullable SslContext tls) {
+    private void prepare(Channel connection, @Nullable TlsContext tls) {
         if (tls != null) {
-            connection.pipeline().addLast(tls.newHandler(connection.alloc()));
+            tls.secure(connection);
         }
         connection
                 .pipeline()

@@ -1,8 +1,8 @@
 package io.whatnot.node.port.rpc;
 
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.grpc.Code;
+import io.whatnot.core.grpc.Status;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Origin;
@@ -10,6 +10,7 @@ import io.whatnot.core.wire.Peer;
 import io.whatnot.node.access.Gatekeeper;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,32 +28,31 @@ record FoundCalls(
         @Nullable Supplier<CompletableFuture<String>> instance) {
     private static final Logger LOG = LoggerFactory.getLogger(FoundCalls.class);
 
-    void answer(Peer peer, String address, StreamObserver<V1.FoundReply> reply) {
+    void answer(Peer peer, String address, Consumer<V1.FoundReply> reply, Consumer<Status> fail) {
         if (instance == null) {
-            fail(reply, Status.UNIMPLEMENTED, "this node is not an elastic instance");
+            fail.accept(new Status(Code.UNIMPLEMENTED, "this node is not an elastic instance"));
             return;
         }
         String refusal = refusal(peer, address);
         if (refusal != null) {
-            fail(reply, Status.PERMISSION_DENIED, refusal);
+            fail.accept(new Status(Code.PERMISSION_DENIED, refusal));
             return;
         }
         String node = status.get().getNode();
         LOG.warn("an operator at {} vouches that no instance runs which this one can't reach", address);
         instance.get().whenComplete((done, failure) -> {
             if (failure == null) {
-                reply.onNext(
+                reply.accept(
                         V1.FoundReply.newBuilder().setNode(node).setDone(done).build());
-                reply.onCompleted();
                 return;
             }
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             if (cause instanceof IllegalStateException refused) {
-                fail(reply, Status.FAILED_PRECONDITION, String.valueOf(refused.getMessage()));
+                fail.accept(new Status(Code.FAILED_PRECONDITION, String.valueOf(refused.getMessage())));
             } else {
                 LOG.error("founding a cluster failed", cause);
-                fail(reply, Status.INTERNAL, "the instance failed; see its log");
+                fail.accept(new Status(Code.INTERNAL, "the instance failed; see its log"));
             }
         });
     }
@@ -75,9 +75,5 @@ record FoundCalls(
                         + ". Give the instances and this command the same " + ClusterSecret.VARIABLE + " (see: whatnot"
                         + " secret --help). Or run the command on the instance's machine with --connect 127.0.0.1:PORT;"
                         + " for that, the instance needs the setting listen.client=0.0.0.0:PORT";
-    }
-
-    private static void fail(StreamObserver<V1.FoundReply> reply, Status status, String why) {
-        reply.onError(status.withDescription(why).asRuntimeException());
     }
 }

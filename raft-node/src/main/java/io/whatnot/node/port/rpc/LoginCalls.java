@@ -1,133 +1,96 @@
 package io.whatnot.node.port.rpc;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import io.grpc.Status;
-import io.whatnot.core.protocol.v1.WhatnotGrpc;
-import io.whatnot.node.net.PeerChannels;
+import io.whatnot.core.grpc.Code;
+import io.whatnot.core.grpc.ServerCall;
+import io.whatnot.core.grpc.Status;
+import io.whatnot.core.grpc.StatusException;
+import io.whatnot.core.grpc.UnaryRequest;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.node.access.Gatekeeper;
+import io.whatnot.node.access.Passwords.Outcome;
+import io.whatnot.node.net.GrpcPort;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * Limits the number of concurrent logins, the only calls that need no authentication, and the time for sending each.
- * Otherwise slow senders could fill the node's memory. The wait for the password's check does not count: a busy node
- * would otherwise spend its time on answers that nobody gets.
+ * Answers logins, the only calls that need no authentication. It limits their number, their size and the time for sending each.
+ * Otherwise slow senders could fill the node's memory. The wait for the password's check does not count: a busy node would
+ * otherwise spend its time on answers that nobody gets.
  */
-final class LoginCalls implements ServerInterceptor {
+final class LoginCalls {
     private static final int OPEN_MAX = 200;
+    private static final int OPEN_MAX_PER_ADDRESS = 20;
+    private static final int BYTES_MAX = 4 << 10;
     private static final long SECONDS_MAX = 10;
 
-    private static final int OPEN_MAX_PER_ADDRESS = 20;
+    /** See {@link Gatekeeper#login}. */
+    interface Passwords {
+        void login(String address, String user, String password, Consumer<Outcome> then);
+    }
 
+    private final Passwords passwords;
+    private final Runnable broken;
     private final AtomicInteger open = new AtomicInteger();
     private final Map<String, Integer> openByAddress = new ConcurrentHashMap<>();
 
-    static boolean isLogin(ServerCall<?, ?> call) {
-        return call.getMethodDescriptor()
-                .getFullMethodName()
-                .equals(WhatnotGrpc.getLoginMethod().getFullMethodName());
+    /** @param broken called for a login that can't be read */
+    LoginCalls(Passwords passwords, Runnable broken) {
+        this.passwords = passwords;
+        this.broken = broken;
     }
 
-    @Override
-    public <Q, P> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, P> call, Metadata headers, ServerCallHandler<Q, P> next) {
-        if (!isLogin(call)) {
-            return next.startCall(call, headers);
-        }
-        String address = Callers.address();
+    ServerCall.Listener begin(ServerCall call, String address) throws StatusException {
         int ofAddress = openByAddress.merge(address, 1, Integer::sum);
         if (open.incrementAndGet() > OPEN_MAX || ofAddress > OPEN_MAX_PER_ADDRESS) {
             leave(address);
-            call.close(
-                    Status.UNAVAILABLE.withDescription("too many logins at the same time; try again"), new Metadata());
-            return new ServerCall.Listener<>() {};
+            throw new StatusException(Code.UNAVAILABLE, "too many logins at the same time; try again");
         }
-        BoundedCall<Q, P> bounded = new BoundedCall<>(call);
-        // Use the connection's event loop, which handles all other events of the call.
-        if (PeerChannels.callingLoop() instanceof ScheduledExecutorService loop) {
-            bounded.end = loop.schedule(
-                    () -> bounded.close(
-                            Status.DEADLINE_EXCEEDED.withDescription(
-                                    "sending the login took longer than " + SECONDS_MAX + " s"),
-                            new Metadata()),
-                    SECONDS_MAX,
-                    TimeUnit.SECONDS);
-        }
-        return new SimpleForwardingServerCallListener<>(next.startCall(bounded, headers)) {
+        call.limitMessages(BYTES_MAX, null);
+        Future<?> deadline = call.executor()
+                .schedule(
+                        () -> call.end(new Status(
+                                Code.DEADLINE_EXCEEDED, "sending the login took longer than " + SECONDS_MAX + " s")),
+                        SECONDS_MAX,
+                        TimeUnit.SECONDS);
+        UnaryRequest.Handler login = bytes -> {
+            deadline.cancel(false);
+            V1.LoginRequest request = GrpcPort.parse(V1.LoginRequest.getDefaultInstance(), bytes);
+            String password = request.getAsWritten().isEmpty() ? request.getPassword() : request.getAsWritten();
+            passwords.login(address, request.getUser(), password, outcome -> answer(call, outcome));
+        };
+        return new UnaryRequest(call, login) {
             @Override
-            public void onHalfClose() {
-                bounded.liftTimeLimit();
-                super.onHalfClose();
+            public void invalid(Status why) {
+                broken.run();
+                super.invalid(why);
             }
 
             @Override
-            public void onComplete() {
-                over();
-                super.onComplete();
-            }
-
-            @Override
-            public void onCancel() {
-                over();
-                super.onCancel();
-            }
-
-            private void over() {
+            public void closed(Status status) {
+                deadline.cancel(false);
                 leave(address);
-                bounded.liftTimeLimit();
             }
         };
+    }
+
+    private static void answer(ServerCall call, Outcome outcome) {
+        switch (outcome) {
+            case Outcome.Token token ->
+                call.reply(V1.LoginReply.newBuilder()
+                        .setToken(token.token())
+                        .setValid(token.validMillis())
+                        .build());
+            case Outcome.Wrong wrong -> call.end(new Status(Code.UNAUTHENTICATED, wrong.message()));
+            case Outcome.NotNow later -> call.end(new Status(Code.UNAVAILABLE, later.message()));
+        }
     }
 
     private void leave(String address) {
         open.decrementAndGet();
         openByAddress.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
-    }
-
-    /** A call that may be closed early. Later responses are discarded. */
-    private static final class BoundedCall<Q, P> extends SimpleForwardingServerCall<Q, P> {
-        private @Nullable Future<?> end;
-        private boolean closed;
-
-        BoundedCall(ServerCall<Q, P> call) {
-            super(call);
-        }
-
-        void liftTimeLimit() {
-            if (end != null) {
-                end.cancel(false);
-            }
-        }
-
-        @Override
-        public void sendHeaders(Metadata headers) {
-            if (!closed) {
-                super.sendHeaders(headers);
-            }
-        }
-
-        @Override
-        public void sendMessage(P message) {
-            if (!closed) {
-                super.sendMessage(message);
-            }
-        }
-
-        @Override
-        public void close(Status status, Metadata trailers) {
-            if (!closed) {
-                closed = true;
-                super.close(status, trailers);
-            }
-        }
     }
 }

@@ -2,7 +2,7 @@ package io.whatnot.node.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.RaftServiceFactory;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
@@ -33,7 +33,7 @@ public final class JRaftNodes {
             @Nullable JRaftQueues queues) {
         JRaftGlobals.INSTANCE.acquire(options, descriptions, ownsProcess);
         NodeManager.getInstance().addAddress(self.getEndpoint());
-        Node made = RaftServiceFactory.createRaftNode(group, self);
+        Node made = new NodeImpl(group, self); // JRaft's factory would pull its command line into whatnot-all
         boolean started = false;
         try {
             if (queues != null) {

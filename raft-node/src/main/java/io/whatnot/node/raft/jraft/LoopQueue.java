@@ -1,6 +1,5 @@
 package io.whatnot.node.raft.jraft;
 
-import com.google.common.base.Throwables;
 import com.lmax.disruptor.EventFactory;
 import com.lmax.disruptor.EventHandler;
 import com.lmax.disruptor.RingBuffer;
@@ -16,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.apache.commons.lang3.exception.ExceptionUtils;
 
 /**
  * A ring of Disruptor's without a thread. Its events are handled one at a time and in order: quick ones on the {@link
@@ -119,8 +119,7 @@ final class LoopQueue<T> {
         try {
             return (boolean) IS_PUBLISHED.invokeExact(ring, sequence);
         } catch (Throwable e) {
-            Throwables.throwIfUnchecked(e);
-            throw new AssertionError(e);
+            throw ExceptionUtils.asRuntimeException(e);
         }
     }
 

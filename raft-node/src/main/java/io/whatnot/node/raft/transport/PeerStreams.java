@@ -1,9 +1,8 @@
 package io.whatnot.node.raft.transport;
 
-import io.grpc.ChannelCredentials;
-import io.grpc.ManagedChannel;
+import io.whatnot.core.grpc.GrpcChannel;
+import io.whatnot.core.grpc.TlsCredentials;
 import io.whatnot.core.time.Scheduler;
-import io.whatnot.core.wire.NodeChannel;
 import io.whatnot.node.net.LogLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerStreams {
     interface Connector {
         /** Opens a channel. The loop is null unless the channel is for entries. */
-        ManagedChannel open(String endpoint, ChannelCredentials credentials, @Nullable LogLoop loop);
+        GrpcChannel open(String endpoint, @Nullable TlsCredentials credentials, @Nullable LogLoop loop);
     }
 
     private static final long IDLE_CHECK_MILLIS = 5_000;
@@ -35,7 +34,7 @@ final class PeerStreams {
     private final Connector connect;
 
     /** Two channels to each node: one for heartbeats and votes, and one for all other messages. */
-    private final Map<String, NodeChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, GrpcChannel> channels = new ConcurrentHashMap<>();
 
     private final Map<String, RaftStream> streams = new ConcurrentHashMap<>();
 
@@ -68,10 +67,9 @@ final class PeerStreams {
             if (old != null && !old.isOver()) {
                 return old;
             }
-            NodeChannel channel = channels.computeIfAbsent(
+            GrpcChannel channel = channels.computeIfAbsent(
                     connection,
-                    absent -> NodeChannel.checked(
-                            () -> connect.open(endpoint, mine.credentials(), loop), scheduler, this::suspectAll));
+                    absent -> connect.open(endpoint, mine.credentials(), loop).checkingSilence(this::suspectAll));
             if (closed) { // close() may have missed the channel
                 channel.close();
             }
@@ -91,7 +89,7 @@ final class PeerStreams {
 
     /** A request that comes meanwhile waits for the entry of {@link #idleChecks}, and so never gets a channel that is closing. */
     private void closeIfIdle(String endpoint, Predicate<String> isNeeded) {
-        List<NodeChannel> removed = new ArrayList<>();
+        List<GrpcChannel> removed = new ArrayList<>();
         Integer kept = idleChecks.computeIfPresent(endpoint, (same, checks) -> {
             if (checks < IDLE_CHECKS) {
                 return checks + 1;
@@ -105,7 +103,7 @@ final class PeerStreams {
             }
             return null;
         });
-        removed.forEach(NodeChannel::close);
+        removed.forEach(GrpcChannel::close);
         if (kept != null) {
             checkLater(endpoint, isNeeded);
         }
@@ -128,7 +126,7 @@ final class PeerStreams {
 
     /** Connections often die together. Testing the idle ones now saves the next request from finding that out. */
     private void suspectAll() {
-        channels.values().forEach(NodeChannel::suspect);
+        channels.values().forEach(GrpcChannel::suspect);
     }
 
     /** Fails expired requests. Returns the nanoseconds until the next deadline; {@link Long#MAX_VALUE} if there is none. */
@@ -152,6 +150,6 @@ final class PeerStreams {
     void close() {
         closed = true;
         streams.values().forEach(stream -> stream.fail("this node is stopping"));
-        channels.values().forEach(NodeChannel::close);
+        channels.values().forEach(GrpcChannel::close);
     }
 }

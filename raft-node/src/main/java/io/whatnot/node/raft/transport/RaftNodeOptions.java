@@ -2,8 +2,7 @@ package io.whatnot.node.raft.transport;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import io.grpc.ChannelCredentials;
-import io.grpc.InsecureChannelCredentials;
+import io.whatnot.core.grpc.TlsCredentials;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.net.LogLoop;
 import java.util.function.BooleanSupplier;
@@ -27,7 +26,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private UnaryOperator<AppendEntriesRequest> outgoingEntries = UnaryOperator.identity();
     private BooleanSupplier readyToLead = () -> true;
     private BooleanSupplier silent = () -> false;
-    private ChannelCredentials credentials = InsecureChannelCredentials.create();
+    private @Nullable TlsCredentials credentials;
 
     /**
      * Options with JRaft's defaults.
@@ -112,7 +111,7 @@ public final class RaftNodeOptions extends NodeOptions {
     }
 
     /** Sets the credentials for connecting to other nodes. The default is plain text without credentials. */
-    public RaftNodeOptions with(ChannelCredentials credentials) {
+    public RaftNodeOptions with(@Nullable TlsCredentials credentials) {
         this.credentials = credentials;
         return this;
     }
@@ -149,7 +148,8 @@ public final class RaftNodeOptions extends NodeOptions {
         return clusterId.getAsLong();
     }
 
-    ChannelCredentials credentials() {
+    @Nullable
+    TlsCredentials credentials() {
         return credentials;
     }
 

@@ -8,22 +8,20 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.grpc.InsecureServerCredentials;
-import io.grpc.Server;
-import io.grpc.ServerCredentials;
-import io.grpc.stub.StreamObserver;
+import io.whatnot.core.grpc.ConnectionLimits;
+import io.whatnot.core.grpc.Messages;
+import io.whatnot.core.grpc.TlsCredentials;
 import io.whatnot.core.wire.ClusterId;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.GrpcStreams;
+import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.Outbox;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.node.net.BoundedListener;
 import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.GrpcPort;
 import io.whatnot.node.net.LogLoop;
-import io.whatnot.node.net.PeerChannels;
-import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,7 +55,9 @@ public final class RaftRpcServer implements RpcServer {
     /** Ends the cluster name of an elastic instance, so that other nodes of all versions refuse it. */
     public static final String ELASTIC = " (elastic)";
 
-    private static final long CLOSE_MILLIS = 500;
+    /** A connection has two streams at most, and a probe. The other node closes it when it no longer needs it. */
+    private static final ConnectionLimits LIMITS =
+            new ConnectionLimits(100, 4 << 20, 8 << 10, GrpcWire.FRAME_BYTES_MAX, GrpcPort.PING_MILLIS, Long.MAX_VALUE);
 
     /** A stream is closed if the other node leaves more than this many bytes of responses unread. */
     private static final long UNREAD_BYTES_MAX = 64L << 20;
@@ -72,7 +72,7 @@ public final class RaftRpcServer implements RpcServer {
 
     private final String cluster;
     private final InetSocketAddress address;
-    private final ServerCredentials credentials;
+    private final @Nullable TlsCredentials credentials;
     private final Executor executor;
     private final LogLoop loop;
     /** Dedicated threads for heartbeats and votes, so that these are answered while all other threads are busy. */
@@ -91,19 +91,18 @@ public final class RaftRpcServer implements RpcServer {
     private volatile LongSupplier clusterId = () -> 0;
     private volatile ObjLongConsumer<String> leaderStreamClosed = (leader, term) -> {};
 
-    private @Nullable BoundedListener listener;
-    private @Nullable Server server;
+    private @Nullable GrpcPort server;
 
     /** A server in plain text. */
     public RaftRpcServer(String cluster, InetSocketAddress address, Executor executor) {
-        this(cluster, address, InsecureServerCredentials.create(), executor, false);
+        this(cluster, address, null, executor, false);
     }
 
     /** Creates a server with the given credentials. It does not listen yet. */
     public RaftRpcServer(
             String cluster,
             InetSocketAddress address,
-            ServerCredentials credentials,
+            @Nullable TlsCredentials credentials,
             Executor executor,
             boolean logOnDisk) {
         this.loop = new LogLoop(logOnDisk);
@@ -163,19 +162,14 @@ public final class RaftRpcServer implements RpcServer {
      *
      * @throws IOException if it can't, usually because the port is taken */
     public void listen() throws IOException {
-        BoundedListener bounded = BoundedListener.forNodes(CONNECTIONS_MAX, loop);
-        listener = bounded;
-        server = GrpcPort.server(bounded, address, credentials, PeerChannels.FRAME_BYTES_MAX)
-                .flowControlWindow(4 << 20)
-                .addService(new RaftGrpc.RaftImplBase() {
-                    @Override
-                    public StreamObserver<RaftMessages.Frame> exchange(StreamObserver<RaftMessages.Frame> responses) {
-                        return GrpcStreams.server(
-                                responses, RaftRpcServer.this::open, PeerChannels::callingLoop, () -> {});
+        server = new GrpcPort(
+                BoundedListener.forNodes(CONNECTIONS_MAX, loop), address, credentials, LIMITS, (call, path, _) -> {
+                    if (!path.equals(RaftStream.METHOD)) {
+                        throw GrpcPort.noSuchMethod(path);
                     }
-                })
-                .build()
-                .start();
+                    return GrpcStreams.server(
+                            call, bytes -> Messages.parse(RaftMessages.Frame.parser(), bytes), this::open, () -> {});
+                });
     }
 
     /** Another node has opened a stream. */
@@ -190,18 +184,9 @@ public final class RaftRpcServer implements RpcServer {
 
     @Override
     public void shutdown() {
-        Server running = server;
+        GrpcPort running = server;
         if (running != null) {
-            running.shutdownNow();
-            try {
-                running.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-        BoundedListener bounded = listener;
-        if (bounded != null) {
-            bounded.close();
+            running.close();
         }
         votes.shutdownNow();
         loop.close();
@@ -224,14 +209,14 @@ public final class RaftRpcServer implements RpcServer {
 
     @Override
     public int boundPort() {
-        Server running = server;
-        return running == null ? address.getPort() : running.getPort();
+        GrpcPort running = server;
+        return running == null ? address.getPort() : running.port();
     }
 
     @Override
     public boolean isStarted() {
-        Server running = server;
-        return running != null && !running.isShutdown();
+        GrpcPort running = server;
+        return running != null && running.isOpen();
     }
 
     /** Limits the rate of warnings, because a refused node tries again ten times a second. */

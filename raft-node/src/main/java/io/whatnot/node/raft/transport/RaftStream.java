@@ -4,21 +4,21 @@ import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.grpc.Channel;
+import io.whatnot.core.grpc.GrpcChannel;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.GrpcStreams;
 import io.whatnot.core.wire.Multiplexer;
 import io.whatnot.core.wire.Outbox;
 import io.whatnot.core.wire.StreamFailure;
-import io.whatnot.node.net.PeerChannels;
-import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One stream of requests to one node's Raft server, and of their responses. */
 public final class RaftStream implements FrameListener<RaftMessages.Frame> {
+    static final String METHOD = "/whatnot.raft.v1.Raft/Exchange";
+
     /** The lane for heartbeats and votes, which must not queue behind entries and snapshots. */
     static final String VOTE_LANE = "vote";
 
@@ -42,15 +42,15 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     /** Why the stream has ended; null until then. */
     private volatile @Nullable StreamFailure end;
 
-    private @Nullable FrameStream<RaftMessages.Frame> stream;
-    private @Nullable Outbox<RaftMessages.Message, RaftMessages.Frame> outbox;
+    private volatile @Nullable FrameStream<RaftMessages.Frame> stream;
+    private volatile @Nullable Outbox<RaftMessages.Message, RaftMessages.Frame> outbox;
 
     private RaftStream() {}
 
-    static RaftStream open(Channel channel, String cluster, long clusterId, String node, String lane) {
+    static RaftStream open(GrpcChannel channel, String cluster, long clusterId, String node, String lane) {
         RaftStream opened = new RaftStream();
-        FrameStream<RaftMessages.Frame> stream =
-                GrpcStreams.client(RaftGrpc.newStub(channel)::exchange, opened, PeerChannels::callingLoop);
+        FrameStream<RaftMessages.Frame> stream = GrpcStreams.client(
+                channel, METHOD, RaftMessages.Frame.parser(), opened, call -> call.start(Map.of()), why -> why);
         opened.stream = stream;
         opened.outbox = new Outbox<>(
                 stream,

@@ -13,13 +13,12 @@ import io.netty.util.ReferenceCountUtil;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.time.SystemScheduler;
-import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.Wire;
 import io.whatnot.node.access.Authenticator;
 import io.whatnot.node.access.Gatekeeper;
 import io.whatnot.node.access.NodeHosts;
-import io.whatnot.node.net.PeerChannels;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -30,7 +29,7 @@ public final class HttpTargets {
     private HttpTargets() {}
 
     private static Routes routes() {
-        Wire nowhere = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop);
+        Wire nowhere = Wires.plain();
         Engine engine = new Engine(
                 new Engine.Options("fuzz", "127.0.0.1:7400", 500),
                 new DirectLog(),

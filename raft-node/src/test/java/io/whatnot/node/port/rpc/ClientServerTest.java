@@ -7,8 +7,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ConnectivityState;
-import io.grpc.Context;
-import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -25,15 +23,11 @@ import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.protocol.v1.WhatnotGrpc;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.time.SystemScheduler;
-import io.whatnot.core.wire.FrameListener;
-import io.whatnot.core.wire.FrameStream;
-import io.whatnot.core.wire.GrpcWire;
-import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.node.access.Gatekeeper;
 import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.net.LogLoop;
-import io.whatnot.node.net.PeerChannels;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,15 +75,10 @@ final class ClientServerTest {
     @BeforeEach
     void start() throws Exception {
         engine = new Engine(
-                new Engine.Options("test", "here", 500),
-                new DirectLog(),
-                scheduler,
-                threads,
-                watches,
-                new GrpcWire(PeerChannels::open, PeerChannels::callingLoop));
+                new Engine.Options("test", "here", 500), new DirectLog(), scheduler, threads, watches, Wires.plain());
         server = new ClientServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                InsecureServerCredentials.create(),
+                null,
                 loop,
                 new ClientServer.Limits(CONNECTIONS_MAX, IDLE_MILLIS),
                 engine,
@@ -245,46 +234,6 @@ final class ClientServerTest {
 
     // ---- who is let in
 
-    /** A follower opens its stream to the leader while it serves some client's call, and all its clients use it. */
-    @Test
-    void aStreamOutlivesTheCallThatWasBeingServedWhenItWasOpened() {
-        List<V1.ControlReply> replies = new CopyOnWriteArrayList<>();
-        List<StreamFailure> ends = new CopyOnWriteArrayList<>();
-        Context.CancellableContext served = Context.current().withCancellation();
-        try (GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop)) {
-            List<FrameStream<V1.ControlFrame>> opened = new ArrayList<>();
-            served.run(() -> opened.add(wire.control("127.0.0.1:" + server.port(), new FrameListener<>() {
-                @Override
-                public void frame(V1.ControlReply frame) {
-                    replies.add(frame);
-                }
-
-                @Override
-                public void ready() {}
-
-                @Override
-                public void closed(StreamFailure why) {
-                    ends.add(why);
-                }
-            })));
-            FrameStream<V1.ControlFrame> stream = opened.get(0);
-            stream.send(V1.ControlFrame.newBuilder()
-                    .setHello(V1.Hello.getDefaultInstance())
-                    .build());
-            await().until(() -> !replies.isEmpty());
-
-            served.cancel(null);
-
-            stream.send(V1.ControlFrame.newBuilder()
-                    .addCalls(V1.Call.newBuilder()
-                            .setId(7)
-                            .setRead(V1.Read.newBuilder().setListNamespaces(V1.ListNamespaces.getDefaultInstance())))
-                    .build());
-            await().until(() -> !ends.isEmpty() || replies.stream().anyMatch(reply -> reply.getAnswersCount() > 0));
-            assertThat(ends).isEmpty();
-        }
-    }
-
     @Test
     void whoSaysHelloIsToldWhoLeads() {
         Client<V1.ControlFrame, V1.ControlReply> client = control(true);
@@ -323,7 +272,7 @@ final class ClientServerTest {
 
         client.send("this is no protobuf".getBytes(StandardCharsets.US_ASCII));
 
-        client.assertEnds(Status.Code.CANCELLED, Status.Code.INTERNAL, Status.Code.UNKNOWN);
+        client.assertEnds(Status.Code.INVALID_ARGUMENT);
         awaitConnections(1);
         assertThat(other.end).isNotDone();
         assertServes();

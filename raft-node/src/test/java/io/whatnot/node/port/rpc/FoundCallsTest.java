@@ -3,24 +3,20 @@ package io.whatnot.node.port.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.InsecureServerCredentials;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.ClusterSecret;
-import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.Origin;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.node.access.Gatekeeper;
 import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.net.LogLoop;
-import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +40,7 @@ final class FoundCallsTest {
             scheduler,
             Runnable::run,
             Runnable::run,
-            new GrpcWire(PeerChannels::open, PeerChannels::callingLoop));
+            Wires.plain());
 
     @AfterEach
     void stop() {
@@ -70,7 +66,7 @@ final class FoundCallsTest {
     private ClientServer server(@Nullable Supplier<CompletableFuture<String>> instance) throws IOException {
         return new ClientServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                InsecureServerCredentials.create(),
+                null,
                 loop,
                 ClientServer.Limits.of(10),
                 engine,
@@ -118,18 +114,7 @@ final class FoundCallsTest {
     private String refusal(boolean hasAccessControl, Peer peer) {
         StringBuilder refusal = new StringBuilder();
         new FoundCalls(engine, gatekeeper(hasAccessControl), this::status, this::foundOnce)
-                .answer(peer, "192.0.2.1", new StreamObserver<>() {
-                    @Override
-                    public void onNext(V1.FoundReply reply) {}
-
-                    @Override
-                    public void onError(Throwable error) {
-                        refusal.append(Status.fromThrowable(error));
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                });
+                .answer(peer, "192.0.2.1", _ -> {}, refusal::append);
         return refusal.toString();
     }
 }

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
-import io.grpc.ConnectivityState;
-import io.grpc.ManagedChannel;
 import io.whatnot.core.engine.VirtualScheduler;
-import io.whatnot.node.net.PeerChannels;
+import io.whatnot.core.grpc.GrpcChannel;
+import io.whatnot.core.testing.Wires;
+import io.whatnot.core.wire.Endpoints;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,12 +32,15 @@ final class PeerStreamsTest {
             PingRequest.newBuilder().setSendTimestamp(1).build();
 
     private final VirtualScheduler scheduler = new VirtualScheduler();
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, GrpcChannel> channels = new ConcurrentHashMap<>();
     private final List<RaftRpcServer> servers = new ArrayList<>();
     private final PeerStreams streams = new PeerStreams(
             scheduler,
             (endpoint, credentials, loop) -> channels.compute(
-                    endpoint, (same, old) -> old == null || old.isShutdown() ? PeerChannels.open(endpoint) : old));
+                    endpoint,
+                    (same, old) -> old == null || old.isClosed()
+                            ? Endpoints.channel(endpoint, Wires.options(null, scheduler::nanoTime))
+                            : old));
     private final RaftNodeOptions options = new RaftNodeOptions("test", "n1", null, false);
     private final CompletableFuture<Runnable> lateAnswer = new CompletableFuture<>();
 
@@ -54,15 +57,14 @@ final class PeerStreamsTest {
         String newcomer = startNode();
         RaftStream ended = ping(departed);
         RaftStream open = ping(quiet);
-        ManagedChannel channel = Objects.requireNonNull(channels.get(departed));
+        GrpcChannel channel = Objects.requireNonNull(channels.get(departed));
         servers.get(0).shutdown();
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> ended.isOver() && channel.getState(false) == ConnectivityState.IDLE);
         scheduler.stall(Duration.ofMinutes(2).toMillis());
+        await().atMost(Duration.ofMinutes(1)).until(() -> ended.isOver() && channel.isAbandoned());
 
         ping(newcomer);
 
-        assertThat(channel).matches(ManagedChannel::isShutdown);
+        assertThat(channel).matches(GrpcChannel::isClosed);
         assertThat(ping(quiet)).isSameAs(open);
     }
 
@@ -127,7 +129,7 @@ final class PeerStreamsTest {
     }
 
     private boolean isClosed(String endpoint) {
-        return Objects.requireNonNull(channels.get(endpoint)).isShutdown();
+        return Objects.requireNonNull(channels.get(endpoint)).isClosed();
     }
 
     private RaftStream ping(String endpoint) throws Exception {

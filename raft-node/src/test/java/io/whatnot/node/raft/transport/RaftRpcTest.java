@@ -32,7 +32,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.whatnot.node.net.PeerChannels;
+import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.raft.base.Threads;
 import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
@@ -697,7 +697,7 @@ final class RaftRpcTest {
         raw.send(RaftMessages.Message.newBuilder()
                 .setId(1)
                 .setType("jraft.PingRequest")
-                .setBody(ByteString.copyFrom(new byte[PeerChannels.FRAME_BYTES_MAX]))
+                .setBody(ByteString.copyFrom(new byte[GrpcWire.FRAME_BYTES_MAX]))
                 .build());
 
         raw.assertEnds(Status.Code.RESOURCE_EXHAUSTED);

@@ -23,6 +23,7 @@ final class ModuleNamesTest {
             "cache: io.whatnot.cache",
             "cli: io.whatnot.cli",
             "embedded: io.whatnot.embedded",
+            "etcd: io.whatnot.etcd",
             "hessian: io.whatnot.hessian",
             "hibernate: io.whatnot.hibernate",
             "opentelemetry: io.whatnot.opentelemetry",

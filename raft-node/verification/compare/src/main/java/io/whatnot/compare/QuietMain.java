@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,15 +15,22 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.h2.tools.Server;
 
 /** Runs a {@link QuietService} of each system side by side, and prints their figures. Start it by {@code scripts/compare --quiet}. */
 public final class QuietMain {
     /** Each system gets only its own jars, because each further one slows down the loading of classes. */
-    private static final String OF_ALL = "/compare/target/classes|/slf4j-(api|simple)/|/h2database/";
+    private static final String OF_ALL = "/compare/target/classes";
 
     private static final String OF_REDISSON =
             "/(redisson|netty|fasterxml|snakeyaml|esotericsoftware|objenesis|projectreactor|reactivex|reactivestreams|bytebuddy|jodd|cache-api)/";
+
+    /** What the others add is measured against this system. */
+    private static final String BASELINE = "advisory";
+
+    private static final String START = "processor time until the first lock, s";
+    private static final String MEMORY = "memory (RSS), MiB";
+    private static final String CLASSES = "classes";
+    private static final String THREADS = "threads";
 
     private final Processes processes = new Processes();
     private final List<QuietService> services = new ArrayList<>();
@@ -31,41 +38,42 @@ public final class QuietMain {
     /** By row and system. */
     private final Map<String, Map<String, List<Double>>> figures = new LinkedHashMap<>();
 
+    /** The jars of each system. */
+    private final Map<String, String> systems = new LinkedHashMap<>();
+
+    private final String host;
     private final String url;
     private final boolean isQuick;
     private final long secondMillis;
+    private int clusters;
 
-    private QuietMain(String url, boolean isQuick) {
-        this.url = url;
+    private QuietMain(String host, String url, boolean isQuick) {
+        this.host = host;
+        this.url = url + "?user=shop";
         this.isQuick = isQuick;
         this.secondMillis = isQuick ? 20 : 1_000;
     }
 
-    /** The arguments are the jar whatnot-all of this version and of the latest release, PostgreSQL's URL, and the script's options. */
+    /**
+     * The arguments are the jar whatnot-all of this version and of the latest release, the class path of Spring Boot, PostgreSQL's URL,
+     * and the script's options.
+     */
     public static void main(String[] args) throws Exception {
-        QuietMain run = new QuietMain(args[2], List.of(args).contains("--quick"));
-        Server.createTcpServer("-tcpPort", String.valueOf(QuietInstance.DATABASE_PORT), "-ifNotExists", "-tcpDaemon")
-                .start();
-        run.start("whatnot", args[0]);
-        run.start("release", args[1]);
-        if (List.of(args).contains("--busy")) {
+        List<String> options = List.of(args);
+        QuietMain run = new QuietMain(args[2], args[3], options.contains("--quick"));
+        run.systems.put("whatnot", args[0]);
+        run.systems.put("release", args[1]);
+        if (options.contains("--busy")) {
+            run.startAll();
             run.measureBusy();
         } else {
-            run.startPeers();
-            run.measure(List.of(args).contains("--aged"));
+            run.systems.put("redisson", jars(OF_REDISSON));
+            run.systems.put("hazelcast", jars("/hazelcast/"));
+            run.systems.put(BASELINE, "");
+            run.measureQuiet(options.contains("--aged"));
         }
         run.print();
         System.exit(0);
-    }
-
-    private void startPeers() throws IOException {
-        processes.start(
-                new ProcessBuilder("redis-server", "--port", String.valueOf(QuietInstance.REDIS_PORT), "--save", "")
-                        .redirectOutput(Redirect.DISCARD));
-        start("redisson", jars(OF_REDISSON));
-        start("hazelcast", jars("/hazelcast/"));
-        start("advisory", jars("/postgresql/|/HikariCP/"));
-        start("table", jars("/postgresql/|/HikariCP/"));
     }
 
     /** The services take turns of a second. */
@@ -111,30 +119,55 @@ public final class QuietMain {
         return new double[] {service.rateOfOneWorkerAt(leader), service.sumOf(Request.MANY_WORKERS)};
     }
 
-    private void start(String system, String classPath) throws IOException {
-        System.err.println("Starting " + system + " ...");
-        QuietService service = new QuietService(system, processes, number -> {
-            ProcessBuilder java = Processes.defaultJava(
-                    QuietInstance.class.getName(),
-                    List.of(system, String.valueOf(number), String.valueOf(secondMillis), url));
-            java.command().set(java.command().indexOf("-cp") + 1, classPath + File.pathSeparator + jars(OF_ALL));
-            java.command().add(1, "-Xmx128m");
-            return java.redirectError(Redirect.INHERIT);
-        });
-        services.add(service);
-        note(service, service.start(), "processor time until the first lock, s");
+    private void startAll() throws IOException {
+        services.clear();
+        for (Map.Entry<String, String> system : systems.entrySet()) {
+            System.err.println("Starting " + system.getKey() + " ...");
+            QuietService service = serviceOf(system.getKey(), system.getValue());
+            services.add(service);
+            note(service, service.start(), START);
+        }
     }
 
-    private void measure(boolean isAged) throws IOException, InterruptedException, SQLException {
-        System.err.println("Measuring the idle services ...");
-        Thread.sleep(90 * secondMillis);
-        askAll(Request.IDLE, "idle, % of a core", "added memory (RSS), MiB", "added threads");
-        askInTurns("a lock and its release, ms");
+    private QuietService serviceOf(String system, String jars) {
+        String cluster = "shop" + clusters++;
+        String classPath = Stream.of(host, jars, jars(OF_ALL))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(File.pathSeparator));
+        return new QuietService(system, url, cluster, processes, number -> {
+            ProcessBuilder java = Processes.defaultJava(
+                    QuietInstance.class.getName(),
+                    List.of(system, String.valueOf(number), String.valueOf(secondMillis), url, cluster));
+            java.command().set(java.command().indexOf("-cp") + 1, classPath);
+            java.command().add(1, "-Xmx256m");
+            return java.redirectError(Redirect.INHERIT);
+        });
+    }
+
+    /** Memory varies between runs, so there are three. */
+    private void measureQuiet(boolean isAged) throws IOException, InterruptedException, SQLException {
+        processes.start(new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--save", "")
+                .redirectOutput(Redirect.DISCARD));
+        for (int run = 0; run < (isQuick ? 1 : 3); run++) {
+            for (QuietService last : services) {
+                last.stop();
+            }
+            startAll();
+            Thread.sleep(30 * secondMillis);
+            askInTurns("a lock and its release, ms");
+            System.err.println("Measuring the idle services ...");
+            Thread.sleep(10 * secondMillis);
+            askAll(Request.IDLE, "idle, % of a core", MEMORY, CLASSES, THREADS);
+        }
         if (isAged) {
             System.err.println("Taking a lock a second for 30 minutes ...");
             askAll(Request.AGE);
             askInTurns("the same after 30 minutes, ms");
         }
+        loseLeaders();
+    }
+
+    private void loseLeaders() throws IOException, InterruptedException, SQLException {
         List<QuietService> elastic = services.subList(0, 2);
         for (QuietService other : services.subList(2, services.size())) {
             other.stop();
@@ -173,13 +206,16 @@ public final class QuietMain {
         }
     }
 
+    /** Notes the mean of the instances. */
     private void note(QuietService service, List<double[]> answers, String... rows) {
         for (int i = 0; i < rows.length; i++) {
-            for (double[] answer : answers) {
-                figures.computeIfAbsent(rows[i], row -> new HashMap<>())
-                        .computeIfAbsent(service.system, system -> new ArrayList<>())
-                        .add(answer[i]);
-            }
+            int column = i;
+            figures.computeIfAbsent(rows[i], row -> new HashMap<>())
+                    .computeIfAbsent(service.system, system -> new ArrayList<>())
+                    .add(answers.stream()
+                            .mapToDouble(answer -> answer[column])
+                            .average()
+                            .orElseThrow());
         }
     }
 
@@ -187,18 +223,35 @@ public final class QuietMain {
         System.out.println(
                 services.stream().map(service -> service.system).collect(Collectors.joining(" | ", "| | ", " |")));
         System.out.println("|---|" + "--:|".repeat(services.size()));
-        figures.forEach((row, bySystem) -> System.out.println(services.stream()
-                .map(service -> cell(bySystem.getOrDefault(service.system, List.of())))
-                .collect(Collectors.joining(" | ", "| " + row + " | ", " |"))));
+        figures.forEach((row, bySystem) -> {
+            printRow(row, bySystem, 0);
+            List<Double> baseline = bySystem.get(BASELINE);
+            if (List.of(START, MEMORY, CLASSES, THREADS).contains(row) && baseline != null) {
+                printRow("of that, added", bySystem, median(baseline));
+            }
+        });
     }
 
-    /** The mean, and the range. */
-    private static String cell(List<Double> values) {
-        DoubleSummaryStatistics all =
-                values.stream().mapToDouble(value -> value).summaryStatistics();
+    private void printRow(String row, Map<String, List<Double>> bySystem, double less) {
+        System.out.println(services.stream()
+                .map(service -> cell(bySystem.getOrDefault(service.system, List.of()), less))
+                .collect(Collectors.joining(" | ", "| " + row + " | ", " |")));
+    }
+
+    /** The median, and the range. */
+    private static String cell(List<Double> values, double less) {
         return values.isEmpty()
                 ? ""
-                : String.format(Locale.ROOT, "%.1f (%.1f to %.1f)", all.getAverage(), all.getMin(), all.getMax());
+                : String.format(
+                        Locale.ROOT,
+                        "%.1f (%.1f to %.1f)",
+                        median(values) - less,
+                        Collections.min(values) - less,
+                        Collections.max(values) - less);
+    }
+
+    private static double median(List<Double> values) {
+        return values.stream().sorted().toList().get(values.size() / 2);
     }
 
     private static String jars(String pattern) {

@@ -7,6 +7,7 @@ import io.whatnot.client.Tls;
 import io.whatnot.core.wire.ClusterSecret;
 import java.io.IOException;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
 /** The three {@link QuietInstance}s of one system. */
 final class QuietService {
     final String system;
+    private final String url;
+    private final String cluster;
 
     private final IntFunction<ProcessBuilder> launcher;
     private final Processes processes;
@@ -32,8 +35,10 @@ final class QuietService {
 
     private int started;
 
-    QuietService(String system, Processes processes, IntFunction<ProcessBuilder> launcher) {
+    QuietService(String system, String url, String cluster, Processes processes, IntFunction<ProcessBuilder> launcher) {
         this.system = system;
+        this.url = url;
+        this.cluster = cluster;
         this.processes = processes;
         this.launcher = launcher;
     }
@@ -108,15 +113,13 @@ final class QuietService {
 
     /** A key in the table, and the instances' certificates. */
     private String secret() throws SQLException {
-        try (Connection connection = QuietInstance.peersOf(system).getConnection();
+        try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
             StringBuilder rows = new StringBuilder();
-            String cluster = "";
-            try (ResultSet row =
-                    statement.executeQuery("select cluster_name, content from whatnot_peers where name like '%:%'")) {
+            try (ResultSet row = statement.executeQuery(
+                    "select content from whatnot_peers where cluster_name = '" + cluster + "' and name like '%:%'")) {
                 while (row.next()) {
-                    cluster = row.getString(1);
-                    rows.append(row.getString(2));
+                    rows.append(row.getString(1));
                 }
             }
             ClusterSecret own = ClusterSecret.create(cluster);
@@ -130,7 +133,7 @@ final class QuietService {
     int leader() throws SQLException, InterruptedException {
         String secret = secret();
         Map<String, Integer> numbers = instances.keySet().stream()
-                .collect(Collectors.toMap(number -> QuietInstance.endpointOf(system, number), number -> number));
+                .collect(Collectors.toMap(number -> QuietApplication.endpointOf(system, number), number -> number));
         try (NamespaceManager operator =
                 NamespaceManager.builder().tls(Tls.secret(secret)).connect(String.join(",", numbers.keySet()))) {
             return operator.nodes(Duration.ofSeconds(30)).stream()

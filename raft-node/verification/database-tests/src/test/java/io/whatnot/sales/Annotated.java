@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionalEventListener;
 
 /** The steps that need a proxy. */
 @Service
@@ -28,6 +29,13 @@ class Annotated {
     @Transactional(transactionManager = "jdbc", rollbackFor = Exception.class)
     void lockedWithJdbc(int product, Work work) throws Exception {
         work.run();
+    }
+
+    record Committed(Runnable work) {}
+
+    @TransactionalEventListener
+    void after(Committed event) {
+        event.work.run();
     }
 
     @Async("background")

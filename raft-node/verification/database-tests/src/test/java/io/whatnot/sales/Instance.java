@@ -33,6 +33,7 @@ final class Instance implements AutoCloseable {
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Dvirtual.threads=" + hasVirtualThreads,
+                        "-Dwithout=" + Program.WITHOUT,
                         "-Xmx256m",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",

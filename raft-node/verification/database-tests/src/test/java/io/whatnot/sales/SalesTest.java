@@ -34,10 +34,10 @@ final class SalesTest {
     @BeforeEach
     void fillTheShelves() {
         database.execute("drop table if exists product, sale");
-        database.execute("create table product (id int primary key, stock int not null, token bigint not null)");
+        database.execute("create table product (id int primary key, stock int not null, shown int not null, token bigint not null)");
         database.execute("create table sale (id bigint primary key, product int not null)");
         for (int product = 0; product < Program.PRODUCTS; product++) {
-            database.update("insert into product values (?, 0, 0)", product);
+            database.update("insert into product values (?, 0, 0, 0)", product);
         }
     }
 
@@ -54,7 +54,7 @@ final class SalesTest {
     }
 
     @Test
-    void noSaleIsLostAndOnlyDeadlocksFail() throws Exception {
+    void noSaleIsLostAndNoCorrectProgramIsRefused() throws Exception {
         List<Instance> running = List.of(start(), start());
         awaitPrograms(running, 1);
         awaitPrograms(running, PROGRAMS);
@@ -66,11 +66,25 @@ final class SalesTest {
         for (Instance instance : all) {
             for (Instance.Outcome outcome : instance.outcomes()) {
                 Program program = new Program(outcome.seed(), isGuarded);
-                if (!program.isCareless) { // its time-out can surface in any layer
-                    assertThat(outcome.kind()).as(outcome + " of " + program).isIn("ended", "DeadlockException");
+                // A timeout or an interrupt can surface in any layer.
+                if (!program.isCareless && program.loss == null) {
+                    assertThat(isExplained(outcome, program)).as(outcome + " of " + program).isTrue();
                 }
             }
         }
+        List<String> failures = all.getFirst().outcomes().stream().map(outcome -> outcome.kind() + outcome.message()).toList();
+        if (Program.WITHOUT.isEmpty()) {
+            assertThat(String.join("\n", failures)).contains("READ_COMMITTED", "stale entity", "LEASE_LOST");
+        }
+    }
+
+    private static boolean isExplained(Instance.Outcome outcome, Program program) {
+        return outcome.hasEnded()
+                || outcome.kind().equals("DeadlockException")
+                || (program.mayBeStale && outcome.message().contains("stale entity"))
+                || (program.locksAfterASnapshot(!Instance.DATABASE.contains("postgresql"))
+                        && outcome.message().contains("READ_COMMITTED"))
+                || (outcome.kind().equals("UnexpectedRollbackException") && program.mayBeStale); // it has caught that
     }
 
     /** A pause can come between the last check of a lease and the commit, so these programs also use the guard. */
@@ -106,7 +120,7 @@ final class SalesTest {
 
     private void checkTheBooks() throws IOException {
         assertThat(database.queryForList(
-                        "select stock + (select count(*) from sale where product = p.id) from product p order by id",
+                        "select stock + shown + (select count(*) from sale where product = p.id) from product p order by id",
                         Long.class))
                 .as("the sales of each product that its stock lacks, with -Dseed=" + SEED)
                 .containsOnly(0L);
@@ -119,7 +133,10 @@ final class SalesTest {
                 Program program = new Program(outcome.seed(), isGuarded);
                 List<Long> planned = program.sold.stream().map(Program.Sold::id).toList();
                 List<Long> stored = Program.ids(outcome.seed()).filter(rows::contains).boxed().toList();
-                if (outcome.hasEnded()) {
+                if (program.loss != null && stored.contains(program.loss.sale()) && outcome.kind().equals("LeaseLostException")) {
+                    assertThat(outcome.message()).as("after the commit of " + program).contains("COMMITTED");
+                }
+                if (outcome.hasEnded() && program.loss == null) {
                     assertThat(stored).as("the sales of " + program).isEqualTo(planned);
                     program.sold.forEach(sale -> forms.add(sale.form()));
                 } else {

@@ -73,7 +73,6 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/quickstart", "CI runs it"),
             Map.entry("scripts/checks/simulate", "runs for minutes; CI runs it"),
             Map.entry("scripts/release", "needs a key; scripts/checks/release rehearses it"),
-            Map.entry("scripts/checks/release", "builds the project; CI runs it"),
             Map.entry("scripts/site", "downloads a generator, and makes the site of docs/"),
             Map.entry("scripts/checks/soak", "runs for hours"),
             Map.entry("scripts/test", "builds, and runs a test"),

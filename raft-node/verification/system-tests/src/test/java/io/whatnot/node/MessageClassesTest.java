@@ -3,9 +3,9 @@ package io.whatnot.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.LocalStorageOutter.LocalSnapshotPbMeta;
+import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.cluster.NodeProcess;
 import io.whatnot.node.raft.v1.ElasticMessages;
@@ -34,12 +34,12 @@ final class MessageClassesTest {
     }
 
     @Test
-    void allMessagesAndEnumsAreInitialized(@TempDir Path folder) throws Exception {
+    void theMembersMessagesAndEnumsAreInitialized(@TempDir Path folder) throws Exception {
         try (NodeProcess process = NodeProcess.start(
                 folder.resolve("log"), MessageClassesTest.class, List.of("-Xlog:class+init"), List.of())) {
             assertThat(process.awaitExit()).isZero();
             String output = process.output();
-            assertThat(Stream.of(V1.class, ElasticMessages.class)
+            assertThat(Stream.of(ElasticMessages.class, RpcRequests.class)
                             .flatMap(file -> Stream.of(file.getNestMembers()))
                             .filter(type -> type.isEnum() || Message.class.isAssignableFrom(type)))
                     .isNotEmpty()

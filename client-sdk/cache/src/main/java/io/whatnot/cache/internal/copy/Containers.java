@@ -19,12 +19,18 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Queue;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.Vector;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -50,6 +56,15 @@ final class Containers {
             HashMap.class, LinkedHashMap::new,
             LinkedHashMap.class, LinkedHashMap::new,
             ConcurrentHashMap.class, ConcurrentHashMap::new);
+
+    private static final List<Class<?>> KINDS = List.of(
+            List.class,
+            Queue.class,
+            SequencedCollection.class,
+            SortedSet.class,
+            SequencedMap.class,
+            SortedMap.class,
+            ConcurrentMap.class);
 
     private static final Pattern READ_ONLY = Pattern.compile(".*(Unmodifiable|Immutable|Singleton|Empty).*");
 
@@ -99,7 +114,7 @@ final class Containers {
         Collection<@Nullable Object> copy = original instanceof Set<?> keys && isSorted(keys)
                 ? new TreeSet<>(comparatorOf(keys, run))
                 : empty.get();
-        Object shown = isReadOnly ? readOnly(copy) : copy;
+        Object shown = alike(original, isReadOnly ? readOnly(copy) : copy);
         run.reference(shown);
         List<@Nullable Object> elements = new ArrayList<>(original.size());
         boolean hasCopies = false;
@@ -121,13 +136,11 @@ final class Containers {
             boolean isView,
             boolean isReadOnly,
             Copier.Run run) {
+        Set<?> keys =
+                original instanceof SortedMap<?, ?> sorted ? new TreeSet<>(sorted.comparator()) : original.keySet();
         Map<@Nullable Object, @Nullable Object> copy =
-                isSorted(original.keySet()) ? new TreeMap<>(comparatorOf(original.keySet(), run)) : empty.get();
-        Object shown = !isReadOnly
-                ? copy
-                : copy instanceof NavigableMap<?, ?> sorted
-                        ? Collections.unmodifiableNavigableMap(sorted)
-                        : Collections.unmodifiableMap(copy);
+                isSorted(keys) ? new TreeMap<>(comparatorOf(keys, run)) : empty.get();
+        Object shown = alike(original, isReadOnly ? readOnly(copy) : copy);
         run.reference(shown);
         List<Map.Entry<@Nullable Object, @Nullable Object>> entries = new ArrayList<>(original.size());
         boolean hasCopies = false;
@@ -142,19 +155,22 @@ final class Containers {
         return shown;
     }
 
-    /** The JDK's views hand out the spliterator of the set behind them, which tells how that compares. */
+    /** The JDK's views hand out the spliterator of the set behind them, which tells how that compares, unless it descends. */
     private static boolean isSorted(Set<?> keys) {
         Spliterator<?> behind = keys.spliterator();
         String name = behind.getClass().getName();
         if (name.startsWith("java.util.IdentityHashMap") || name.startsWith("java.util.WeakHashMap")) {
             throw new Copier.Refusal("it has a set or a map that goes by identities or weak references");
         }
-        return behind.hasCharacteristics(Spliterator.SORTED);
+        return keys instanceof SortedSet || behind.hasCharacteristics(Spliterator.SORTED);
     }
 
     @SuppressWarnings("unchecked") // it gets copies of what it has compared before
     private static @Nullable Comparator<Object> comparatorOf(Set<?> keys, Copier.Run run) {
-        Comparator<Object> own = (Comparator<Object>) keys.spliterator().getComparator();
+        Comparator<Object> own = (Comparator<Object>)
+                (keys instanceof SortedSet<?> sorted
+                        ? sorted.comparator()
+                        : keys.spliterator().getComparator());
         return own == null || own.getClass().getName().startsWith("java.") ? own : run.copy(own);
     }
 
@@ -163,13 +179,25 @@ final class Containers {
         return own != original;
     }
 
-    private static Object readOnly(Collection<?> copy) {
-        if (copy instanceof NavigableSet<?> sorted) {
-            return Collections.unmodifiableNavigableSet(sorted);
+    private static Object readOnly(Object copy) {
+        return switch (copy) {
+            case NavigableSet<?> sorted -> Collections.unmodifiableNavigableSet(sorted);
+            case SequencedSet<?> set -> Collections.unmodifiableSequencedSet(set);
+            case NavigableMap<?, ?> sorted -> Collections.unmodifiableNavigableMap(sorted);
+            case SequencedMap<?, ?> map -> Collections.unmodifiableSequencedMap(map);
+            default -> Collections.unmodifiableList((List<?>) copy);
+        };
+    }
+
+    /** A method may declare any interface of its result, and the caller casts a hit to that. */
+    private static Object alike(Object original, Object copy) {
+        for (Class<?> kind : KINDS) {
+            if (kind.isInstance(original) && !kind.isInstance(copy)) {
+                throw new Copier.Refusal(
+                        "a copy of its " + original.getClass().getName() + " would be no " + kind.getSimpleName());
+            }
         }
-        return copy instanceof Set<?> set
-                ? Collections.unmodifiableSet(set)
-                : Collections.unmodifiableList((List<?>) copy);
+        return copy;
     }
 
     /** The set behind a view may be another library's, so the copy is asked for another spelling of a key. */

@@ -18,14 +18,20 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -205,6 +211,35 @@ final class CopierTest {
                 .isNotNull();
         assertThat(((Set<?>) copier.copy(Collections.synchronizedSet(headers.keySet()))).contains(" Accept "))
                 .isTrue();
+    }
+
+    @Test
+    void aDescendingOrSequencedViewKeepsItsInterfacesAndItsOrder() {
+        TreeSet<Integer> set = new TreeSet<>(List.of(1, 2, 3));
+        TreeMap<Integer, int[]> map = new TreeMap<>(Map.of(1, new int[1], 2, new int[1]));
+        for (Object view : List.of(
+                set.descendingSet(),
+                set.descendingSet().headSet(1),
+                map.descendingMap(),
+                map.descendingKeySet(),
+                Collections.unmodifiableSortedMap(map.reversed()),
+                new LinkedHashSet<>(set).reversed(),
+                new LinkedHashMap<>(map).reversed(),
+                new LinkedHashMap<>(map).sequencedKeySet(),
+                Collections.unmodifiableSequencedSet(new LinkedHashSet<>(set)),
+                Collections.unmodifiableSequencedMap(new LinkedHashMap<>(map)))) {
+            Object copy = copier.copy(view);
+            for (Class<?> kind : List.of(SortedSet.class, SequencedSet.class, SortedMap.class, SequencedMap.class)) {
+                assertThat(kind.isInstance(copy) || !kind.isInstance(view))
+                        .as("%s as a %s", view.getClass(), kind)
+                        .isTrue();
+            }
+            assertThat(keysOf(copy)).isEqualTo(keysOf(view));
+        }
+    }
+
+    private static List<?> keysOf(Object container) {
+        return List.copyOf(container instanceof Map<?, ?> map ? map.keySet() : (Set<?>) container);
     }
 
     static final class Status {

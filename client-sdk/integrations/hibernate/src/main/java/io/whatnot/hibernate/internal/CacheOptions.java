@@ -32,7 +32,8 @@ public final class CacheOptions {
             Pattern.compile("(?:regions\\.(.+)\\.)?(maximum[-_]size|expire[-_]after[-_](write|access))");
     private static final Pattern OF_OTHER_PROVIDER = Pattern.compile(
             "(hibernate\\.(javax\\.cache|cache\\.(infinispan|hazelcast|redisson|ehcache))|net\\.sf\\.ehcache)\\..*");
-    private static final Pattern MISSPELLED = Pattern.compile("(?i)hibernate\\..*whatnot\\..*");
+    private static final Pattern MISSPELLED = // the two exceptions are followed by the name of a class
+            Pattern.compile("(?i)hibernate\\.(?!classcache\\.|collectioncache\\.)(\\w+\\.){0,2}whatnot\\..*");
     private static final String ALL_REGIONS = "";
     private static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
 
@@ -53,17 +54,14 @@ public final class CacheOptions {
         this.namespace = namespaceOf(settings.get(NAMESPACE));
         this.host = settings.get(HOST) instanceof Host around ? around : Host.NONE;
         Map<String, String> given = new HashMap<>();
+        Set<String> ofOthers = new TreeSet<>();
         settings.forEach((written, value) -> {
             String name = clean(written);
             if (name.equals(NAMESPACE) || value instanceof Host) {
                 return;
             }
             if (OF_OTHER_PROVIDER.matcher(name).matches()) {
-                CoherentRegionFactory.LOG.warn(
-                        "{} has no effect, because the second-level cache is Whatnot's. Move its sizes and expiry times to {}maximum_size and {}expire_after_write, and remove it.",
-                        name,
-                        PREFIX,
-                        PREFIX);
+                ofOthers.add(name);
             } else if (name.startsWith(PREFIX)) {
                 try {
                     String other = given.putIfAbsent(name.replace('-', '_'), name);
@@ -75,10 +73,16 @@ public final class CacheOptions {
                     throw new CacheException(name + " is wrong: " + e.getMessage() + ". Correct it, or leave it out");
                 }
             } else if (MISSPELLED.matcher(name).matches()) {
-                CoherentRegionFactory.LOG.warn(
-                        "{} has no effect. The cache's settings begin with exactly {}", name, PREFIX);
+                throw new CacheException(
+                        name + " would have no effect. The cache's settings begin with exactly " + PREFIX);
             }
         });
+        if (!ofOthers.isEmpty() && expiries.isEmpty() && idleTimes.isEmpty()) {
+            throw new CacheException(
+                    ofOthers + " would have no effect, because the second-level cache is Whatnot's. Move the"
+                            + " sizes and expiry times to " + PREFIX + "maximum_size and " + PREFIX
+                            + "expire_after_write, or remove them");
+        }
     }
 
     /** Java reads the byte order mark of a properties file as part of its first name, and as Latin-1. */

@@ -1,11 +1,14 @@
 package io.whatnot.hibernate.internal;
 
 import io.whatnot.hibernate.internal.region.NoTimestamps;
+import io.whatnot.hibernate.internal.session.HitListener;
 import io.whatnot.hibernate.internal.session.LoadListener;
 import io.whatnot.hibernate.internal.session.QueuedChangesListener;
 import io.whatnot.hibernate.internal.session.ReadOnlyListener;
 import io.whatnot.hibernate.internal.session.RowListener;
 import io.whatnot.hibernate.internal.session.StatementListener;
+import io.whatnot.hibernate.internal.stale.DetachedEntities;
+import io.whatnot.hibernate.internal.stale.Verifier;
 import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
@@ -29,12 +32,18 @@ import org.hibernate.service.Service;
 import org.hibernate.service.spi.ServiceContributor;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Installs the cache if the settings ask for it. It is no registered strategy, because Hibernate chooses the only one of those unasked, and
- * none of two. So having this module on the class path changes nothing.
+ * none of two. So having this module on the class path turns no cache on.
+ *
+ * <p>It also installs the {@link Verifier}, if the cache or Spring's transactions can give it work.
  */
 public final class WhatnotBootstrap implements ServiceContributor, Integrator {
+    private static final Logger LOG = LoggerFactory.getLogger("io.whatnot.hibernate");
+
     /** Whether the settings mention this cache, but name no factory. Hibernate writes its own choice there later. */
     private static final String LACKS_FACTORY = CacheOptions.PREFIX + "lacks_factory";
 
@@ -58,10 +67,19 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             registry.applySetting(CacheSettings.CACHE_REGION_FACTORY, regions);
             registry.applySetting(CacheSettings.QUERY_CACHE_FACTORY, timestamps);
             registry.applySettings(FIXED_SETTINGS);
-            registry.addInitiator(StatementListener.INITIATOR);
+            registry.addInitiator(new StatementListener.Initiator(true));
             registry.addInitiator(RowListener.INITIATOR);
-        } else if (registry.getSettings().entrySet().stream().anyMatch(WhatnotBootstrap::mentionsTheCache)) {
-            CoherentRegionFactory.LOG.warn(
+            return;
+        }
+        if (hasSpring() && isTested(Version.getVersionString())) {
+            registry.addInitiator(new StatementListener.Initiator(false));
+        } else if (hasSpring()) {
+            LOG.warn(
+                    "Whatnot verifies the entities from before a lease only with Hibernate 6.6 and 7, but this is {}. Load each entity under its lease, or give it a @Version.",
+                    Version.getVersionString());
+        }
+        if (registry.getSettings().entrySet().stream().anyMatch(WhatnotBootstrap::mentionsTheCache)) {
+            LOG.warn(
                     "The settings mention Whatnot's second-level cache, but it is not in use. It needs exactly {}=whatnot.",
                     CacheSettings.CACHE_REGION_FACTORY);
             registry.applySetting(
@@ -69,9 +87,18 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
         }
     }
 
-    /** The cache relies on Hibernate's internals to see writes. A jar without a manifest has no version. */
+    private static boolean hasSpring() {
+        return WhatnotBootstrap.class.getResource("/org/springframework/orm/jpa/EntityManagerHolder.class") != null;
+    }
+
+    /** A jar without a manifest has no version. */
+    private static boolean isTested(String version) {
+        return !version.matches("[0-9]+\\..*") || version.matches("(6\\.6|7)\\..*");
+    }
+
+    /** The cache relies on Hibernate's internals to see writes. */
     static void requireTested(String version) {
-        if (version.matches("[0-9]+\\..*") && !version.matches("(6\\.6|7)\\..*")) {
+        if (!isTested(version)) {
             throw new CacheException("Whatnot's second-level cache works with Hibernate 6.6 and 7, but this is "
                     + version + ", whose writes it might not see. Use one of these versions, or remove "
                     + CacheSettings.CACHE_REGION_FACTORY);
@@ -90,14 +117,21 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
 
     @Override
     public void integrate(Metadata metadata, BootstrapContext context, SessionFactoryImplementor factory) {
+        EventListenerRegistry events = factory.getServiceRegistry().requireService(EventListenerRegistry.class);
+        if (factory.getServiceRegistry().getService(JdbcServices.class) instanceof StatementListener) {
+            if (hasSpring()) {
+                DetachedEntities.addTo(events);
+            }
+            events.getEventListenerGroup(EventType.FLUSH_ENTITY).appendListener(new Verifier());
+        }
         if (factory.getServiceRegistry().getService(RegionFactory.class) instanceof CoherentRegionFactory cache) {
             require(factory, JdbcServices.class, StatementListener.class);
             require(factory, MutationExecutorService.class, RowListener.class);
             cache.serve(metadata, factory);
-            EventListenerRegistry events = factory.getServiceRegistry().requireService(EventListenerRegistry.class);
             LoadListener.addTo(events);
             events.getEventListenerGroup(EventType.INIT_COLLECTION).prependListener(new QueuedChangesListener());
             events.getEventListenerGroup(EventType.POST_LOAD).prependListener(new ReadOnlyListener());
+            events.getEventListenerGroup(EventType.POST_LOAD).prependListener(new HitListener());
             factory.addObserver(new SessionFactoryObserver() {
                 private static final long serialVersionUID = 1;
 

@@ -6,6 +6,7 @@
  *   <li>{@code cluster} marks the changes of a transaction in all processes before its commit, and releases them afterwards.
  *   <li>{@code session} sees the statements, and keeps a transaction's changes and loads until its end.
  *   <li>{@code region} has the values.
+ *   <li>{@code stale} verifies a served entity before it is written.
  * </ul>
  *
  * <p>It is compiled against Hibernate 6.6, and uses only what 7 has too.

@@ -54,6 +54,9 @@ final class Comparison implements AutoCloseable {
             if (without.equals(with)) {
                 continue;
             }
+            if (hasStoppedALostUpdate(program.get(i), with)) { // the rows differ from here on
+                return Optional.empty();
+            }
             List<Visit> sofar = program.subList(0, i + 1);
             for (int line = 0; line < Math.min(without.size(), with.size()); line++) {
                 if (without.get(line).equals(with.get(line))
@@ -74,6 +77,12 @@ final class Comparison implements AutoCloseable {
             excusedVisits++;
         }
         return Optional.empty();
+    }
+
+    /** Another session has written in between. Hibernate alone overwrites that, but a write after a hit verifies its row. */
+    private static boolean hasStoppedALostUpdate(Visit visit, List<String> with) {
+        return with.contains(Side.STALE_HIT)
+                && visit.steps().stream().anyMatch(step -> step.text().matches("(?s)(meanwhile|in a child session).*"));
     }
 
     /** The share of all visits that have differed for a known reason, or could not be compared after that. */

@@ -28,6 +28,7 @@ import org.hibernate.metamodel.MappingMetamodel;
 /** A database with two instances of a service, with Whatnot's cache or without any. */
 final class Side implements AutoCloseable {
     static final String AFTERWARDS = "after the session: ";
+    static final String STALE_HIT = "refuses to write a stale hit";
 
     private final Database database = new Database();
     private final LocalCluster cluster;
@@ -208,6 +209,9 @@ final class Side implements AutoCloseable {
     private static String describe(RuntimeException failure) {
         if (Boolean.getBoolean("differential.traces")) {
             failure.printStackTrace();
+        }
+        if (String.valueOf(failure.getMessage()).contains("stale entity")) {
+            return STALE_HIT;
         }
         return "throws " + failure.getClass().getSimpleName();
     }

@@ -1,6 +1,6 @@
 package io.whatnot.spring.cache;
 
-import io.whatnot.cache.internal.JdbcTransactions;
+import io.whatnot.client.internal.base.JdbcTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -6,10 +6,10 @@ import io.whatnot.spring.WithLease;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +32,22 @@ public final class AnnotatedBeans implements BeanPostProcessor, SmartInitializin
     /** It is looked up late, because the client may need beans that have the annotations. */
     final Supplier<Namespace> namespace = SingletonSupplier.of(this::findNamespace);
 
+    final JobPaths jobPaths;
+
     private final ConfigurableListableBeanFactory beans;
-    private final Set<Class<?>> read = ConcurrentHashMap.newKeySet();
-    private final Map<MethodClassKey, LeasedMethod> methods = new ConcurrentHashMap<>();
+    private final Map<Class<?>, List<AnnotatedMethod>> jobsByClass = new ConcurrentHashMap<>();
+    private final Map<MethodClassKey, Annotations> methods = new ConcurrentHashMap<>();
+
+    /** @param job null without {@link RunOnce} */
+    private record Annotations(
+            List<LeasedMethod> withLease, @Nullable AnnotatedMethod job) {}
+
     /** The name of some annotated method; null if there is none. */
     private volatile @Nullable String annotated;
 
     AnnotatedBeans(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
+        this.jobPaths = new JobPaths(beans);
     }
 
     @Override
@@ -50,16 +58,9 @@ public final class AnnotatedBeans implements BeanPostProcessor, SmartInitializin
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         Class<?> type = ClassUtils.getUserClass(bean);
-        if (!read.contains(type)
-                && !Proxy.isProxyClass(type)
+        if (!Proxy.isProxyClass(type)
                 && AnnotationUtils.isCandidateClass(type, List.of(WithLease.class, RunOnce.class))) {
-            if (isAnnotated(type)) {
-                throw new IllegalStateException("@WithLease and @RunOnce can't work on the class " + type.getName()
-                        + ", also inside another annotation. Put them on its methods");
-            }
-            MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter) AnnotatedBeans::isAnnotated)
-                    .forEach(method -> check(method, type));
-            read.add(type);
+            jobsByClass.computeIfAbsent(type, this::check).forEach(job -> jobPaths.add(job, bean, name));
         }
         return bean;
     }
@@ -69,28 +70,54 @@ public final class AnnotatedBeans implements BeanPostProcessor, SmartInitializin
                 || AnnotatedElementUtils.hasAnnotation(element, RunOnce.class);
     }
 
-    private void check(Method method, Class<?> type) {
-        annotated = ClassUtils.getQualifiedMethodName(method, type);
-        if (AnnotatedElementUtils.hasAnnotation(method, WithLease.class)) {
-            leased(method, type);
+    /** Checks the annotations of a class, and returns its jobs. */
+    private List<AnnotatedMethod> check(Class<?> type) {
+        if (isAnnotated(type)) {
+            throw new IllegalStateException("@WithLease and @RunOnce can't work on the class " + type.getName()
+                    + ", also inside another annotation. Put them on its methods");
         }
-        if (AnnotatedElementUtils.hasAnnotation(method, RunOnce.class)) {
-            JobScheduling.check(new AnnotatedMethod(RunOnce.class, method, type), beans);
+        List<AnnotatedMethod> jobs = new ArrayList<>();
+        for (Method method :
+                MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter) AnnotatedBeans::isAnnotated)) {
+            annotated = ClassUtils.getQualifiedMethodName(method, type);
+            AnnotatedMethod job = annotationsOf(method, type).job;
+            if (job != null) {
+                JobScheduling.check(job, beans);
+                jobs.add(job);
+            }
         }
+        return jobs;
+    }
+
+    /** The leases of a call, outermost first. A job's own lease comes first, as in its firings. */
+    List<LeasedMethod> leasesOf(Method called, Object bean) {
+        Annotations found = annotationsOf(called, ClassUtils.getUserClass(AopUtils.getTargetClass(bean)));
+        if (found.job == null) {
+            return found.withLease;
+        }
+        WithLease onItsPath = AnnotationUtils.synthesizeAnnotation(
+                Map.of("value", new String[] {jobPaths.of(bean, called)}), WithLease.class, null);
+        List<LeasedMethod> leases = new ArrayList<>(found.withLease);
+        leases.addFirst(new LeasedMethod(found.job, onItsPath, beans, namespace));
+        return leases;
     }
 
     /** @param called the method of the class, or of one of its interfaces */
-    LeasedMethod leased(Method called, Class<?> type) {
+    private Annotations annotationsOf(Method called, Class<?> type) {
         return methods.computeIfAbsent(new MethodClassKey(called, type), first -> {
-            AnnotatedMethod method = Proxy.isProxyClass(type) // as for a repository of Spring Data
-                    ? new AnnotatedMethod(WithLease.class, called, called.getDeclaringClass())
-                    : new AnnotatedMethod(WithLease.class, AopUtils.getMostSpecificMethod(called, type), type);
-            return new LeasedMethod(method, beans, namespace);
+            boolean isProxy = Proxy.isProxyClass(type); // as for a repository of Spring Data
+            Method method = isProxy ? called : AopUtils.getMostSpecificMethod(called, type);
+            Class<?> owner = isProxy ? called.getDeclaringClass() : type;
+            WithLease options = AnnotatedElementUtils.findMergedAnnotation(method, WithLease.class);
+            return new Annotations(
+                    options == null
+                            ? List.of()
+                            : List.of(new LeasedMethod(
+                                    new AnnotatedMethod(WithLease.class, method, owner), options, beans, namespace)),
+                    AnnotatedElementUtils.hasAnnotation(method, RunOnce.class)
+                            ? new AnnotatedMethod(RunOnce.class, method, owner)
+                            : null);
         });
-    }
-
-    boolean hasLeasedMethods() {
-        return !methods.isEmpty();
     }
 
     @Override

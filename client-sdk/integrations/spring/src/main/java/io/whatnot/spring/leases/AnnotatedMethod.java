@@ -106,7 +106,8 @@ record AnnotatedMethod(Class<? extends Annotation> annotation, Method method, Cl
         return refusal(
                 "it returns a " + result.getSimpleName()
                         + ", whose work may go on after the lease has ended. Return the finished"
-                        + " result, or use lease(path).composeAsync(...)",
+                        + " result, or use lease(path).composeAsync(...). That lease must be around any reactive"
+                        + " transaction: inside one, it would end before the commit",
                 null);
     }
 

@@ -14,6 +14,7 @@ import org.springframework.scheduling.TriggerContext;
  */
 final class Firings implements Trigger, SchedulingAwareRunnable {
     private final Trigger times;
+    private final Duration initialDelay;
     private final Job job;
     private final Runnable method;
     private final String scheduler;
@@ -24,10 +25,12 @@ final class Firings implements Trigger, SchedulingAwareRunnable {
     private @Nullable Instant unfired;
 
     private boolean hasPlannedFired;
+    private boolean hasStarted;
 
     /** @param scheduler the qualifier of the scheduler; empty for the default one */
-    Firings(Trigger times, Job job, Runnable method, String scheduler) {
+    Firings(Trigger times, Duration initialDelay, Job job, Runnable method, String scheduler) {
         this.times = times;
+        this.initialDelay = initialDelay;
         this.job = job;
         this.method = method;
         this.scheduler = scheduler;
@@ -50,6 +53,10 @@ final class Firings implements Trigger, SchedulingAwareRunnable {
     @Override
     public synchronized @Nullable Instant nextExecution(TriggerContext context) {
         clock = context.getClock();
+        if (!hasStarted) {
+            hasStarted = true;
+            job.resume(new Job.Firing(clock.instant(), method, scheduler), initialDelay);
+        }
         unfired = hasPlannedFired ? null : planned;
         planned = times.nextExecution(context);
         hasPlannedFired = false;

@@ -1,13 +1,12 @@
 package io.whatnot.spring.leases;
 
-import io.whatnot.core.model.AbsolutePath;
-import io.whatnot.core.model.PathException;
-import io.whatnot.core.model.SubPath;
 import io.whatnot.spring.RunOnce;
 import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -29,10 +28,11 @@ import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.Task;
 import org.springframework.scheduling.config.TriggerTask;
+import org.springframework.scheduling.support.PeriodicTrigger;
 import org.springframework.util.ClassUtils;
 
 /**
- * Spring's processor of {@code @Scheduled}, which also knows {@link RunOnce}. An interceptor would not do: only the trigger knows the
+ * Spring's processor of {@code @Scheduled}, which also knows {@link RunOnce}. An interceptor alone would not do: only the trigger knows the
  * scheduled time, and a fixed rate needs another trigger. Spring still reads the annotation, and starts and cancels the task.
  */
 public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
@@ -41,7 +41,12 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
     private final ConfigurableListableBeanFactory beans;
     private final Map<String, Declared> byPath = new ConcurrentHashMap<>();
 
-    private record Declared(Object bean, AnnotatedMethod method, Job job) {}
+    /** @param jobs one for all schedules with common times, and then one for each fixed delay */
+    private record Declared(Object bean, AnnotatedMethod method, List<Job> jobs) {
+        void stop() {
+            jobs.forEach(Job::stop);
+        }
+    }
 
     /** For Spring. */
     public JobScheduling(AnnotatedBeans annotated, ConfigurableListableBeanFactory beans) {
@@ -58,7 +63,6 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
     /** Throws if the annotation can't work. Without {@code @EnableScheduling} nothing fires, which is how tests turn jobs off. */
     static void check(AnnotatedMethod method, ConfigurableListableBeanFactory beans) {
         method.requireUsable();
-        pathOf(method, beans);
         if (AnnotatedElementUtils.getMergedRepeatableAnnotations(method.method(), Scheduled.class, Schedules.class)
                 .isEmpty()) {
             throw method.refusal("it has no @Scheduled. Add that, or use @WithLease", null);
@@ -74,24 +78,6 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
                                 + " would run it in every instance. Use @EnableScheduling instead of that bean",
                         null);
             }
-        }
-    }
-
-    private static String pathOf(AnnotatedMethod method, ConfigurableListableBeanFactory beans) {
-        String named = Objects.requireNonNull(
-                        AnnotatedElementUtils.findMergedAnnotation(method.method(), RunOnce.class))
-                .value();
-        try {
-            String path =
-                    named.isEmpty() ? "/jobs/" + SubPath.escape(method.name()) : LeasedMethod.resolved(named, beans);
-            if (path.contains("{") || path.contains("#")) {
-                throw method.refusal(
-                        "the path \"" + path + "\" has an expression, or a property that is not set. Name a fixed path",
-                        null);
-            }
-            return AbsolutePath.parse(path).toString();
-        } catch (PathException e) {
-            throw method.refusal(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -111,23 +97,20 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
         }
     }
 
-    /** The owner of a job begins earlier, before its lease. */
-    @Override
-    protected Runnable createRunnable(Object bean, Method method, @Nullable String scheduler) {
-        Runnable task = super.createRunnable(bean, method, scheduler);
-        return registrar.reading.get() == null ? new OwnedTask(task, scheduler) : task;
-    }
-
-    /** All schedules of one method have one job. */
     @SuppressWarnings("ReferenceEquality") // equal beans are still two
     private Declared declare(Object bean, AnnotatedMethod method) {
-        String path = pathOf(method, beans);
+        String path = annotated.jobPaths.of(bean, method.method());
         Declared first = byPath.computeIfAbsent(
-                path, free -> new Declared(bean, method, new Job(path, annotated.namespace, registrar::getScheduler)));
+                path,
+                free -> new Declared(
+                        bean,
+                        method,
+                        new CopyOnWriteArrayList<>(List.of(
+                                new Job(new JobProgress(annotated.namespace, path), null, registrar::getScheduler)))));
         if (first.bean != bean || !first.method.equals(method)) {
             throw method.refusal(
                     "its path " + path + " is also that of " + first.method.name()
-                            + ", so only one of them would run. Give each job its own path",
+                            + ", so only one of them would run. Give each job its own path, as in /jobs/#{#beanName}",
                     null);
         }
         return first;
@@ -140,7 +123,7 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
         byPath.forEach((path, declared) -> {
             if (declared.bean == bean) {
                 byPath.remove(path);
-                declared.job.stop();
+                declared.stop();
             }
         });
     }
@@ -150,7 +133,7 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
         super.onApplicationEvent(event);
         if (event instanceof ContextClosedEvent
                 && event.getApplicationContext().getAutowireCapableBeanFactory().equals(beans)) {
-            byPath.values().forEach(declared -> declared.job.stop());
+            byPath.values().forEach(Declared::stop);
         }
     }
 
@@ -165,41 +148,53 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
         @Override
         public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
             Reading job = reading.get();
-            return job == null ? super.scheduleCronTask(task) : schedule(job, task, task.getTrigger());
+            return job == null
+                    ? super.scheduleCronTask(task)
+                    : schedule(job, job.declared.jobs.getFirst(), task, task.getTrigger(), Duration.ZERO);
         }
 
         @Override
         public @Nullable ScheduledTask scheduleFixedRateTask(FixedRateTask task) {
             Reading job = reading.get();
-            return job == null
-                    ? super.scheduleFixedRateTask(task)
-                    : schedule(
-                            job, task, Firings.byTheClock(task.getIntervalDuration(), task.getInitialDelayDuration()));
+            if (job == null) {
+                return super.scheduleFixedRateTask(task);
+            }
+            Trigger times = Firings.byTheClock(task.getIntervalDuration(), task.getInitialDelayDuration());
+            return schedule(job, job.declared.jobs.getFirst(), task, times, task.getInitialDelayDuration());
         }
 
-        private @Nullable ScheduledTask schedule(Reading job, Task task, Trigger trigger) {
-            Firings firings = new Firings(trigger, job.declared.job, task.getRunnable(), job.scheduler);
+        /** Its trigger only ensures that a firing is always pending. The job postpones that until the delay is over. */
+        @Override
+        public @Nullable ScheduledTask scheduleFixedDelayTask(FixedDelayTask task) {
+            Reading job = reading.get();
+            if (job == null) {
+                return super.scheduleFixedDelayTask(task);
+            } else if (task.getIntervalDuration().toMillis() < 1) {
+                throw new IllegalArgumentException(
+                        "the delay is " + task.getIntervalDuration() + ", but @RunOnce needs at least a millisecond");
+            }
+            Job delayed = job.declared.jobs.getFirst().withDelay(task.getIntervalDuration());
+            job.declared.jobs.add(delayed);
+            PeriodicTrigger times = new PeriodicTrigger(task.getIntervalDuration());
+            times.setInitialDelay(task.getInitialDelayDuration());
+            return schedule(job, delayed, task, times, task.getInitialDelayDuration());
+        }
+
+        private @Nullable ScheduledTask schedule(
+                Reading read, Job job, Task task, Trigger times, Duration initialDelay) {
+            Firings firings = new Firings(times, initialDelay, job, task.getRunnable(), read.scheduler);
             return scheduleTriggerTask(new TriggerTask(firings, firings));
         }
 
         @Override
-        public @Nullable ScheduledTask scheduleFixedDelayTask(FixedDelayTask task) {
-            refuseJob();
-            return super.scheduleFixedDelayTask(task);
-        }
-
-        @Override
         public @Nullable ScheduledTask scheduleOneTimeTask(OneTimeTask task) {
-            refuseJob();
-            return super.scheduleOneTimeTask(task);
-        }
-
-        private void refuseJob() {
             Reading job = reading.get();
             if (job != null) {
                 throw job.declared.method.refusal(
-                        "with only a delay, each instance has other times. Use cron or fixedRate", null);
+                        "with only an initial delay, each instance has another time. Use cron, fixedRate or fixedDelay",
+                        null);
             }
+            return super.scheduleOneTimeTask(task);
         }
     }
 

@@ -1,6 +1,9 @@
 package io.whatnot.spring.leases;
 
+import io.whatnot.spring.RunOnce;
 import io.whatnot.spring.WithLease;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
@@ -9,16 +12,17 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
-import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.Pointcuts;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.config.CacheManagementConfigUtils;
 import org.springframework.core.Ordered;
-import org.springframework.util.ClassUtils;
 
-/** Intercepts the methods with {@link WithLease}. */
+/** Intercepts the methods with {@link WithLease} or {@link RunOnce}. */
 public final class LeaseAdvisor implements PointcutAdvisor, MethodInterceptor, Ordered {
-    private static final Pointcut POINTCUT = new AnnotationMatchingPointcut(null, WithLease.class, true);
+    private static final Pointcut POINTCUT = Pointcuts.union(
+            new AnnotationMatchingPointcut(null, WithLease.class, true),
+            new AnnotationMatchingPointcut(null, RunOnce.class, true));
     private static final String TRANSACTION_ADVISOR =
             "org.springframework.transaction.config.internalTransactionAdvisor";
 
@@ -54,7 +58,20 @@ public final class LeaseAdvisor implements PointcutAdvisor, MethodInterceptor, O
 
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Exception {
-        Class<?> type = ClassUtils.getUserClass(AopUtils.getTargetClass(Objects.requireNonNull(invocation.getThis())));
-        return annotated.leased(invocation.getMethod(), type).invoke(invocation);
+        return invoke(
+                invocation, annotated.leasesOf(invocation.getMethod(), Objects.requireNonNull(invocation.getThis())));
+    }
+
+    private static @Nullable Object invoke(MethodInvocation invocation, List<LeasedMethod> leases) throws Exception {
+        if (!leases.isEmpty()) {
+            return leases.getFirst().invoke(invocation, () -> invoke(invocation, leases.subList(1, leases.size())));
+        }
+        try {
+            return invocation.proceed();
+        } catch (Exception | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new UndeclaredThrowableException(e);
+        }
     }
 }

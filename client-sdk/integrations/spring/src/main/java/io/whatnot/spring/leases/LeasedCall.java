@@ -29,10 +29,6 @@ public record LeasedCall(
         return Stream.iterate(INNERMOST.get(), Objects::nonNull, LeasedCall::outer);
     }
 
-    static @Nullable LeasedCall innermost() {
-        return INNERMOST.get();
-    }
-
     @Override
     public void close() {
         INNERMOST.set(outer);

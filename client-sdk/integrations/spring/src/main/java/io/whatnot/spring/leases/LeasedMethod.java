@@ -3,18 +3,18 @@ package io.whatnot.spring.leases;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.Namespace;
-import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.spring.WithLease;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -22,12 +22,11 @@ import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.expression.ExpressionException;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Runs the calls of one method under the lease that its {@link WithLease} describes. */
+/** Runs the calls of one method under the lease that a {@link WithLease} describes. */
 final class LeasedMethod {
     private final AnnotatedMethod method;
     private final Supplier<Namespace> namespace;
@@ -43,10 +42,9 @@ final class LeasedMethod {
     private final boolean mayReturnLateResult;
 
     /** Throws an {@link IllegalStateException} if the annotation can't work. */
-    LeasedMethod(AnnotatedMethod method, ConfigurableBeanFactory beans, Supplier<Namespace> namespace) {
+    LeasedMethod(
+            AnnotatedMethod method, WithLease options, ConfigurableBeanFactory beans, Supplier<Namespace> namespace) {
         method.requireUsable();
-        WithLease options =
-                Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method.method(), WithLease.class));
         Class<?> result = method.method().getReturnType();
         this.method = method;
         this.namespace = namespace;
@@ -57,7 +55,7 @@ final class LeasedMethod {
         this.mayReturnLateResult = result == Object.class || Future.class.isAssignableFrom(result);
         try {
             this.paths = Stream.of(options.value())
-                    .map(path -> new PathTemplate(resolved(path, beans), method, beans))
+                    .map(path -> new PathTemplate(resolved(path, beans), method, Arguments.of(method), beans))
                     .toList();
             this.ttl = duration("ttl", resolved(options.ttl(), beans));
             this.waitTimeout = duration("waitTimeout", resolved(options.waitTimeout(), beans));
@@ -106,21 +104,20 @@ final class LeasedMethod {
                 0);
     }
 
+    /** @param body the rest of the invocation */
     @Nullable
-    Object invoke(MethodInvocation invocation) throws Exception {
-        List<Target> targets = new ArrayList<>(paths.size());
+    Object invoke(MethodInvocation invocation, Callable<@Nullable Object> body) throws Exception {
+        Set<Target> targets = new LinkedHashSet<>();
         for (PathTemplate template : paths) {
-            AbsolutePath path = template.fill(invocation.getArguments());
-            Target target = new Target(path, scope, mode);
-            if (!targets.contains(target)) {
-                targets.add(target);
-            }
+            template.fill(invocation.getArguments()).forEach(path -> targets.add(new Target(path, scope, mode)));
         }
-        Runnable checkOldEntities = OldEntities.beforeLease(method, targets);
+        if (targets.isEmpty()) { // of an empty collection
+            return body.call();
+        }
         try {
-            Optional<Object> result = request(targets).call(lease -> Optional.ofNullable(proceed(invocation, lease)));
-            checkOldEntities.run();
-            return result.orElse(null);
+            return request(targets)
+                    .call(lease -> Optional.ofNullable(proceed(body, lease)))
+                    .orElse(null);
         } catch (InterruptedException e) {
             if (ReflectionUtils.declaresException(invocation.getMethod(), InterruptedException.class)) {
                 throw e;
@@ -130,7 +127,7 @@ final class LeasedMethod {
         }
     }
 
-    private LeaseRequest request(List<Target> targets) {
+    private LeaseRequest request(Set<Target> targets) {
         Namespace source = releasesEarly ? namespace.get().releasingEarly() : namespace.get();
         LeaseRequest request = source.leaseAll(targets.toArray(Target[]::new)).label(label);
         request = isCached ? request.cached() : request;
@@ -139,17 +136,13 @@ final class LeasedMethod {
     }
 
     @SuppressWarnings("try") // the call is used through its thread
-    private @Nullable Object proceed(MethodInvocation invocation, LeaseContext lease) throws Exception {
+    private @Nullable Object proceed(Callable<@Nullable Object> body, LeaseContext lease) throws Exception {
         try (LeasedCall call = LeasedCall.begin(lease, null)) {
-            Object result = invocation.proceed();
+            Object result = body.call();
             if (mayReturnLateResult && result != null && isRunning(result)) {
                 throw method.refusalOfResult(result.getClass());
             }
             return result;
-        } catch (Exception | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new UndeclaredThrowableException(e);
         }
     }
 

@@ -11,6 +11,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.util.ClassUtils;
 
 /** The beans behind the two annotations, for the starter and for {@code @EnableLeases}. */
 @Configuration(proxyBeanMethods = false)
@@ -38,12 +39,6 @@ public class LeasesConfiguration {
         return new JobScheduling.Installer();
     }
 
-    @Bean
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static TaskOwners whatnotTaskOwners() {
-        return new TaskOwners();
-    }
-
     /** Declares a bean whose constructor takes the ones above. */
     static void declare(BeanDefinitionRegistry registry, String name, Class<?> type) {
         RootBeanDefinition bean = new RootBeanDefinition(type);
@@ -58,7 +53,9 @@ public class LeasesConfiguration {
         @Override
         public void registerBeanDefinitions(AnnotationMetadata importer, BeanDefinitionRegistry registry) {
             AopConfigUtils.registerAutoProxyCreatorIfNecessary(registry);
-            if (OldEntities.HAS_TRANSACTIONS) {
+            if (ClassUtils.isPresent(
+                    "org.springframework.transaction.ConfigurableTransactionManager",
+                    getClass().getClassLoader())) {
                 declare(registry, "whatnotTransactionWatch", TransactionWatch.class);
             }
         }

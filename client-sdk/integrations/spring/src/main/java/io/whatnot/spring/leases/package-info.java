@@ -3,7 +3,7 @@
  *
  * <p>{@code LeaseAdvisor} sends the calls of a method to its {@code LeasedMethod}, which fills in a {@code PathTemplate}. {@code
  * JobScheduling} gives each scheduled method a {@code Job}, and {@code Firings} that know their times. Both run the method as a {@code
- * LeasedCall}, whose transactions {@code TransactionWatch} checks. {@code AnnotatedBeans} refuses at the start what can't work.
+ * LeasedCall}, and {@code TransactionWatch} reports each commit to the SDK. {@code AnnotatedBeans} refuses at the start what can't work.
  */
 @NullMarked
 @Internal

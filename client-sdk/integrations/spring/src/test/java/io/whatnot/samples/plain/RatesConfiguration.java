@@ -11,12 +11,12 @@ import org.springframework.context.annotation.Configuration;
 @EnableCoherentCaching
 public class RatesConfiguration {
     @Bean
-    NamespaceManager whatnot(@Value("${whatnot.endpoints:}") String endpoints) {
-        return endpoints.isEmpty() ? NamespaceManager.local() : NamespaceManager.connect(endpoints);
+    public NamespaceManager whatnot(@Value("${whatnot.endpoints}") String endpoints) {
+        return NamespaceManager.connect(endpoints);
     }
 
     @Bean
-    Namespace shop(NamespaceManager whatnot) {
+    public Namespace shop(NamespaceManager whatnot) {
         return whatnot.namespace("shop");
     }
 }

@@ -50,7 +50,7 @@ public final class Update {
                 () -> writer.hideWhile(writer.sharedMarks.itemsFor(keys), () -> !isFinished));
         String section = writer.cache.resolve(CachePaths.UPDATES).toString();
         BitSet stripes = keys.stripes();
-        Target[] targets = stripes.cardinality() >= LeaseCommand.TARGETS_MAX
+        Target[] targets = stripes.cardinality() >= LeaseCommand.NARROW_TARGETS_MAX
                 ? new Target[] {Target.prefix(section)}
                 : stripes.stream()
                         .mapToObj(stripe -> Target.element(section + "/" + stripe))

@@ -1,6 +1,5 @@
 package io.whatnot.node.members.elastic.base;
 
-import com.google.common.collect.Sets;
 import io.whatnot.core.embedded.Directory;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.time.Scheduler;
@@ -117,7 +116,8 @@ public final class OtherInstances {
      */
     public CompletableFuture<Optional<Set<String>>> listNewcomers(Predicate<String> isNewcomer) {
         long askedAt = loop.now();
-        return list().thenCompose(listed -> withoutCrashed(new TreeSet<>(Sets.filter(listed, isNewcomer::test))))
+        return list().thenCompose(listed -> withoutCrashed(
+                        listed.stream().filter(isNewcomer).collect(Collectors.toCollection(TreeSet::new))))
                 .handle((found, failure) -> {
                     if (failure == null) {
                         listFailsSince = null;
@@ -128,7 +128,9 @@ public final class OtherInstances {
                     return loop.now() - listFailsSince
                                     < (directory == null ? LIST_OUTAGE_MILLIS : DIRECTORY_OUTAGE_MILLIS)
                             ? Optional.empty()
-                            : Optional.of(new TreeSet<>(Sets.filter(newcomers, isNewcomer::test)));
+                            : Optional.of(newcomers.stream()
+                                    .filter(isNewcomer)
+                                    .collect(Collectors.toCollection(TreeSet::new)));
                 });
     }
 

@@ -1,6 +1,5 @@
 package io.whatnot.node.members.elastic.changes;
 
-import com.google.common.collect.Sets;
 import io.whatnot.core.state.rules.TtlBounds;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
 import io.whatnot.node.members.elastic.base.DirectoryView;
@@ -222,7 +221,7 @@ final class PlatformRecorder implements Recorder {
         List<CompletableFuture<Boolean>> covered = awaitingWrite;
         awaitingWrite = new ArrayList<>();
         isWriteDue = false;
-        stored = Set.copyOf(Sets.intersection(stored, idsOf(next.voters())));
+        stored = stored.stream().filter(idsOf(next.voters())::contains).collect(Collectors.toUnmodifiableSet());
         long sentAt = loop.now();
         boolean wasFenceOpen = !self.fence().exists() || self.fence().leftMillis() > 0;
         CompletableFuture<Boolean> written = records.replace(read, next).thenCompose(isWritten -> {

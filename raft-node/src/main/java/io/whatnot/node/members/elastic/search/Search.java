@@ -1,6 +1,5 @@
 package io.whatnot.node.members.elastic.search;
 
-import com.google.common.collect.Sets;
 import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.base.Absence;
@@ -20,12 +19,14 @@ import io.whatnot.node.members.elastic.takeover.Takeover;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -244,7 +245,10 @@ public final class Search {
         } else {
             record.voters().forEach(voter -> named.add(voter.id().endpoint()));
             named.addAll(sample(
-                    Sets.difference(listed, named), mayHaveMembers || loop.now() - begunAt < ELECTION_MILLIS ? 0 : 1));
+                    listed.stream()
+                            .filter(endpoint -> !named.contains(endpoint))
+                            .collect(Collectors.toCollection(LinkedHashSet::new)),
+                    mayHaveMembers || loop.now() - begunAt < ELECTION_MILLIS ? 0 : 1));
         }
         return named;
     }

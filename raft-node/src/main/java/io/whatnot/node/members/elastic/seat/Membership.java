@@ -1,6 +1,6 @@
 package io.whatnot.node.members.elastic.seat;
 
-import com.google.common.collect.Sets;
+import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
@@ -19,10 +19,16 @@ public record Membership(Set<MemberId> voters, Set<MemberId> oldVoters, Set<Memb
 
     /** The old and the new voters. */
     public Set<MemberId> allVoters() {
-        return Sets.union(voters, oldVoters);
+        return union(voters, oldVoters);
     }
 
     public Set<MemberId> members() {
-        return Sets.union(allVoters(), learners);
+        return union(allVoters(), learners);
+    }
+
+    private static Set<MemberId> union(Set<MemberId> first, Set<MemberId> second) {
+        Set<MemberId> all = new LinkedHashSet<>(first);
+        all.addAll(second);
+        return all;
     }
 }

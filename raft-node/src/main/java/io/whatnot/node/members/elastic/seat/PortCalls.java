@@ -9,7 +9,6 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
-import com.google.common.base.Throwables;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
@@ -18,6 +17,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,7 +102,7 @@ final class PortCalls implements InstanceCalls, RpcProcessor<InstanceRequest> {
                 context.sendResponse(response);
             } else {
                 LOG.debug("a request of {} failed", context.getRemoteAddress(), failure);
-                context.sendResponse(error("it can't answer: " + Throwables.getRootCause(failure)));
+                context.sendResponse(error("it can't answer: " + ExceptionUtils.getRootCause(failure)));
             }
         });
     }

@@ -1,9 +1,9 @@
 package io.whatnot.node.members.elastic.takeover;
 
-import com.google.common.collect.Maps;
 import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.base.Loop;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -58,10 +58,9 @@ final class ListWatch {
             }
         });
         refusingSince.keySet().retainAll(lastListed.keySet());
+        Map<String, Long> recent = new HashMap<>(lastListed);
+        recent.replaceAll((_, at) -> Math.max(0, at + trustedMillis - now));
         return new Knowledge.Listed(
-                trustedAfter,
-                now - listedAt > GAP_MILLIS ? 0 : listedAt - since,
-                Map.copyOf(Maps.transformValues(lastListed, at -> Math.max(0, at + trustedMillis - now))),
-                refusing);
+                trustedAfter, now - listedAt > GAP_MILLIS ? 0 : listedAt - since, Map.copyOf(recent), refusing);
     }
 }

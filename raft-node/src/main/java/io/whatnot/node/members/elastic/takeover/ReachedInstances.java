@@ -1,6 +1,5 @@
 package io.whatnot.node.members.elastic.takeover;
 
-import com.google.common.collect.Maps;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.base.Absence;
@@ -59,7 +58,9 @@ record ReachedInstances(List<Report> present, Map<String, Absence> absent) {
 
     /** The absent that may run. One that refuses connections has ended, or is still starting. */
     SortedMap<String, Absence> silent() {
-        return new TreeMap<>(Maps.filterValues(absent, why -> why.reason() != Reason.NOBODY_LISTENS));
+        SortedMap<String, Absence> silent = new TreeMap<>(absent);
+        silent.values().removeIf(why -> why.reason() == Reason.NOBODY_LISTENS);
+        return silent;
     }
 
     /** Whether one has heard of a cluster, or an absent one may run. */

@@ -1,6 +1,5 @@
 package io.whatnot.node.members.elastic.takeover;
 
-import com.google.common.collect.Maps;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
@@ -210,10 +209,10 @@ final class TakeoverRules {
         // So only the founding of a cluster ignores such addresses, and only if they are a minority.
         boolean ignoresRefusing = reached.generation().isEmpty()
                 && 2 * list.refusing().size() < list.recent().size();
-        SortedMap<String, Long> silent = new TreeMap<>(Maps.filterKeys(
-                list.recent(),
-                endpoint -> reached.absent().containsKey(endpoint)
-                        && !(ignoresRefusing && list.refusing().contains(endpoint))));
+        SortedMap<String, Long> silent = new TreeMap<>(list.recent());
+        silent.keySet()
+                .removeIf(endpoint -> !reached.absent().containsKey(endpoint)
+                        || (ignoresRefusing && list.refusing().contains(endpoint)));
         if (!silent.isEmpty()) {
             return new Wait(
                     WaitReasons.listedAreSilent(known, silent.keySet(), trustedAfter),

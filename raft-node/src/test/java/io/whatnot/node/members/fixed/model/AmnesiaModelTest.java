@@ -127,7 +127,7 @@ class AmnesiaModelTest {
 
     @ParameterizedTest
     @MethodSource("removedRules")
-    @Tag("slow")
+    @Tag("thorough")
     void withoutAnyOneRuleAPromiseIsBroken(Rule rule, Bounds bounds, int steps, String broken) {
         Exploration.Result result = Exploration.of(new Model(bounds, Set.of(rule), NONE), STATES);
         System.out.println("without " + rule + ": " + result.print());

@@ -149,7 +149,7 @@ final class BadInputClusterTest {
             wrong.add(acquire("/a", V1.Acquire.Builder::clearTargets));
             wrong.add(acquire("/a", acquire -> acquire.addTargets(acquire.getTargets(0))));
             wrong.add(acquire("/a", acquire -> {
-                for (int i = 0; i < 16; i++) {
+                for (int i = 0; i < 256; i++) {
                     acquire.addTargets(V1.Target.newBuilder().setPath("/b" + i));
                 }
                 return acquire;

@@ -128,6 +128,7 @@ final class ConsoleOutageTest {
     }
 
     @Test
+    @Tag("thorough")
     void aRecoveryIsDrawnByANodeThatSawItAndNotByOneThatReplaysIt() throws Exception {
         console.client("holder", "lost").lease("/a").acquire();
         cluster.stopAll();

@@ -126,7 +126,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void aRestartedNodeIsShownAsAFollowerOnlyWhenItHasAppliedItsLog() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb"); // no snapshot, so there is much to apply
         int leader = cluster.awaitLeader();

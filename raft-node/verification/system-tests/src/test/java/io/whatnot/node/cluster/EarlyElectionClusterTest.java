@@ -99,7 +99,12 @@ final class EarlyElectionClusterTest {
     private static void start(TestCluster cluster, int leader) throws IOException {
         cluster.electionTimeout(ELECTION_MILLIS);
         cluster.firstLeader(leader);
-        cluster.startAll();
+        for (int node = 0; node < 3; node++) {
+            cluster.start(node);
+        }
+        // A node that misses the leader's first request gets the next only after a heartbeat's pause, here two minutes.
+        await().atMost(PATIENCE)
+                .until(() -> cluster.running().stream().allMatch(node -> FirstElection.isDue(node.status())));
         assertThat(cluster.awaitLeader()).isEqualTo(leader);
     }
 

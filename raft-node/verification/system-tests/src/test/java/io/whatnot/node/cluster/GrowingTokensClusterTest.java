@@ -121,6 +121,7 @@ final class GrowingTokensClusterTest {
 
     @ParameterizedTest
     @ValueSource(longs = {8_700, 499_799})
+    @Tag("thorough")
     void serversExceedTheBackupOfAnElasticCluster(long epoch) throws Exception {
         long old = Revision.startOf(epoch) + (3_599L << 32);
         Path file = Files.writeString(folder.resolve("backup"), """

@@ -21,7 +21,9 @@ record Jars(String name, Path checkout) {
 
     /** The flags with which {@link NodeProcess} runs this version. Of two class paths, Java uses the last. */
     List<String> nodeFlags() {
-        return List.of("-cp", classPath("raft-node") + File.pathSeparator + TEST_CLASSES);
+        boolean hasModuleOfEtcd = Files.exists(checkout.resolve("raft-node/etcd/pom.xml")); // 0.7 has not
+        String etcd = hasModuleOfEtcd ? File.pathSeparator + jarsIn("raft-node/etcd/target") : "";
+        return List.of("-cp", classPath("raft-node") + etcd + File.pathSeparator + TEST_CLASSES);
     }
 
     /** The command line, the SDK and their libraries. */

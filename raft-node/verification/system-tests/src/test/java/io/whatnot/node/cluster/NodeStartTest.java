@@ -9,8 +9,8 @@ import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.StartsProcesses;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.wire.GrpcWire;
-import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -186,7 +186,7 @@ final class NodeStartTest {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> (one.output() + two.output()).contains("another")
                         && (one.output() + two.output()).contains("WARN"));
-        try (GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop)) {
+        try (GrpcWire wire = Wires.plain()) {
             assertThat(wire.status(client).join().getRole()).isNotIn("leader", "follower");
             assertThat(wire.status(endpoints.get(0)).join().getRole()).isNotIn("leader", "follower");
         }
@@ -357,7 +357,7 @@ final class NodeStartTest {
     }
 
     private void awaitServing() {
-        try (GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop)) {
+        try (GrpcWire wire = Wires.plain()) {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> wire.status(client)
                             .handle((status, failure) -> failure == null ? status : V1.StatusReply.getDefaultInstance())

@@ -7,8 +7,8 @@ import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.Patience;
 import io.whatnot.core.testing.TestResources;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.wire.GrpcWire;
-import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final List<String> flags;
 
     private final List<NodeProcess> processes = new ArrayList<>();
-    private final GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop);
+    private final GrpcWire wire = Wires.plain();
 
     private ProcessCluster(Path folder, String host, int size, List<String> flags, List<String> settings)
             throws IOException {

@@ -9,12 +9,15 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
+import io.whatnot.core.grpc.GrpcChannel;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.protocol.v1.WhatnotGrpc;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.GrpcStreams;
+import io.whatnot.core.wire.Methods;
 import io.whatnot.core.wire.StreamFailure;
 import java.time.Duration;
 import java.util.Map;
@@ -29,7 +32,7 @@ final class RawClient implements FrameListener<V1.ControlReply>, AutoCloseable {
             V1.Secret.newBuilder().setHigh(1).setLow(2).build();
 
     final CompletableFuture<StreamFailure> end = new CompletableFuture<>();
-    private final ManagedChannel channel;
+    private final GrpcChannel channel;
     private final FrameStream<V1.ControlFrame> stream;
     private final Map<Long, CompletableFuture<V1.Answer>> calls = new ConcurrentHashMap<>();
     private final AtomicLong ids = new AtomicLong();
@@ -37,12 +40,13 @@ final class RawClient implements FrameListener<V1.ControlReply>, AutoCloseable {
     private long session;
 
     private RawClient(String endpoint) {
-        channel = channel(endpoint);
-        stream = GrpcStreams.client(WhatnotGrpc.newStub(channel)::control, this, () -> null);
+        channel = Wires.channel(endpoint);
+        stream = GrpcStreams.client(
+                channel, Methods.CONTROL, V1.ControlReply.parser(), this, call -> call.start(Map.of()), why -> why);
     }
 
     static ManagedChannel channel(String endpoint) {
-        return NettyChannelBuilder.forTarget(Endpoints.target(endpoint))
+        return NettyChannelBuilder.forAddress(Endpoints.address(endpoint))
                 .negotiationType(NegotiationType.PLAINTEXT)
                 .directExecutor()
                 .build();
@@ -164,6 +168,6 @@ final class RawClient implements FrameListener<V1.ControlReply>, AutoCloseable {
 
     @Override
     public void close() {
-        channel.shutdownNow();
+        channel.close();
     }
 }

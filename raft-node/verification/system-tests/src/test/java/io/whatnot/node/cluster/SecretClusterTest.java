@@ -12,10 +12,10 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.config.NodeConfig;
-import io.whatnot.node.net.PeerChannels;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -42,9 +42,7 @@ final class SecretClusterTest {
 
     /** A reset of the connection can hide the reason of one attempt. */
     private static void assertRefused(String endpoint, @Nullable ClusterSecret secret, String why) {
-        try (GrpcWire wire = new GrpcWire(
-                to -> secret == null ? PeerChannels.open(to) : PeerChannels.open(to, secret.toNodes()),
-                PeerChannels::callingLoop)) {
+        try (GrpcWire wire = Wires.with(secret == null ? null : secret.toNodes())) {
             await().pollDelay(Duration.ZERO)
                     .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThatThrownBy(

@@ -11,9 +11,9 @@ import io.whatnot.client.SubtreeCache;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.StartsProcesses;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.testing.proxy.FaultyProxy;
 import io.whatnot.core.wire.GrpcWire;
-import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ class SilentConnectionsClusterTest {
     @Test
     void aStatusCallIsAnsweredOnANewConnection(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = start(folder, 1);
-                GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop)) {
+                GrpcWire wire = Wires.plain()) {
             wire.status(cluster.endpoint(0)).get(60, TimeUnit.SECONDS);
             proxy.silenceConnections();
             assertThat(wire.status(cluster.endpoint(0))

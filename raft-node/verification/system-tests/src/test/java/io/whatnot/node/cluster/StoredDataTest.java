@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.TextFormat;
-import io.grpc.TlsServerCredentials;
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Credentials;
 import io.whatnot.client.Namespace;
@@ -64,7 +63,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import java.util.zip.GZIPInputStream;
-import javax.net.ssl.X509TrustManager;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -442,9 +440,7 @@ final class StoredDataTest {
                 assertThat(directory.endpoints())
                         .contains(record.voters().getFirst().id().endpoint());
 
-                var port = (TlsServerCredentials)
-                        Objects.requireNonNull(directory.secret()).forPeers();
-                ((X509TrustManager) port.getTrustManagers().getFirst()).checkClientTrusted(ofInstance, "EC");
+                Objects.requireNonNull(directory.secret()).forPeers().trust().checkClientTrusted(ofInstance, "EC");
             }
         }
     }

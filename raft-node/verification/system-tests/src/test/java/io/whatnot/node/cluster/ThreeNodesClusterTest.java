@@ -163,7 +163,7 @@ final class ThreeNodesClusterTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void whenALeaderHasStoppedInGoodOrderAnotherLeadsAlready() throws Exception {
         int rounds = 6;
         int leaderless = 0;

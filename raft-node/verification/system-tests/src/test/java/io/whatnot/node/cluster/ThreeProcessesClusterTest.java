@@ -194,7 +194,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void aFollowerThatWasPausedDuringManySnapshotsGetsOnlyTheLatest() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100");
         int leader = cluster.awaitLeader();
@@ -220,7 +220,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void aReceivedSnapshotIsDeletedWhenTheFollowerHasANewerOne() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb", "--raft.snapshotEntries=100");
         int leader = cluster.awaitLeader();

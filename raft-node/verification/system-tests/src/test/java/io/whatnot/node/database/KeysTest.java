@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.TlsServerCredentials;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.core.wire.ClusterSecret;
 import java.io.ByteArrayInputStream;
@@ -14,7 +13,6 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Objects;
-import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 
 /** Whose certificates an instance accepts. */
@@ -26,9 +24,10 @@ final class KeysTest extends Directories {
     private void handshake(ClusterSecret peer) throws CertificateException {
         X509Certificate shown = (X509Certificate) CertificateFactory.getInstance("X.509")
                 .generateCertificate(new ByteArrayInputStream(peer.certificate().getBytes(StandardCharsets.US_ASCII)));
-        TlsServerCredentials port =
-                (TlsServerCredentials) Objects.requireNonNull(instance.secret()).forPeers();
-        ((X509TrustManager) port.getTrustManagers().get(0)).checkClientTrusted(new X509Certificate[] {shown}, "EC");
+        Objects.requireNonNull(instance.secret())
+                .forPeers()
+                .trust()
+                .checkClientTrusted(new X509Certificate[] {shown}, "EC");
     }
 
     private void insert(String name, String content) throws Exception {

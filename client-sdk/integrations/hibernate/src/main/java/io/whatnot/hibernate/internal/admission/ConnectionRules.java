@@ -2,7 +2,7 @@ package io.whatnot.hibernate.internal.admission;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.whatnot.cache.internal.JdbcTransactions;
+import io.whatnot.client.internal.base.JdbcTransactions;
 import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.sql.SQLException;

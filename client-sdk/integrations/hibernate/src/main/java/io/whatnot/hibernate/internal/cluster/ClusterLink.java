@@ -9,6 +9,7 @@ import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.write.Mark;
 import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import io.whatnot.client.internal.coherence.write.WriteSet;
+import io.whatnot.client.internal.lease.DatabaseTransaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +59,7 @@ public final class ClusterLink implements WaitLimit.Subject {
         MarkedCommit commit = MarkedCommit.begin(coherence.writer, changes.items(), changes.wholeGroups());
         try {
             await(waitLimit.get().admit(this, commit.ready()), REFUSED);
+            DatabaseTransaction.checkCurrentAgain();
         } catch (RuntimeException e) {
             commit.cancel();
             throw e;

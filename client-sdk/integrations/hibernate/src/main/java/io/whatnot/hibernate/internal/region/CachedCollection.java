@@ -4,6 +4,7 @@ import io.whatnot.hibernate.internal.admission.Refusal;
 import io.whatnot.hibernate.internal.cluster.Changes;
 import io.whatnot.hibernate.internal.invalidation.Dependents;
 import io.whatnot.hibernate.internal.session.SessionContext;
+import io.whatnot.hibernate.internal.stale.OldState;
 import java.util.stream.LongStream;
 import org.hibernate.action.internal.DelayedPostInsertIdentifier;
 import org.hibernate.cache.cfg.spi.DomainDataCachingConfig;
@@ -11,6 +12,7 @@ import org.hibernate.cache.internal.DefaultCacheKeysFactory;
 import org.hibernate.cache.spi.access.CollectionDataAccess;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionKey;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
@@ -53,6 +55,17 @@ final class CachedCollection extends CachedRole implements CollectionDataAccess 
                         admission.ofCollectionFrom(
                                 SessionContext.of(session).origin(), session, persister(), own, loaded),
                         region.counts());
+    }
+
+    @Override
+    void markAsOld(SharedSessionContractImplementor session, Key key) {
+        CollectionPersister persister = persister();
+        PersistenceContext entities = session.getPersistenceContextInternal();
+        PersistentCollection<?> served =
+                persister.isInverse() ? null : entities.getCollection(new CollectionKey(persister, key.id()));
+        if (served != null) {
+            OldState.mark(served, entities, OldState.Cause.CACHE);
+        }
     }
 
     @Override

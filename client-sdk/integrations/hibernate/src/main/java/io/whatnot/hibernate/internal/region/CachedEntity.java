@@ -55,6 +55,13 @@ final class CachedEntity extends CachedRole implements EntityDataAccess {
     }
 
     @Override
+    void markAsOld(SharedSessionContractImplementor session, Key key) {
+        if (key.entity().isMutable()) {
+            SessionContext.of(session).served(session.generateEntityKey(key.id(), key.entity()));
+        }
+    }
+
+    @Override
     LongStream itemsOf(SharedSessionContractImplementor session, Key key, Object value) {
         return itemsOfRow(session, key.entity(), key.id(), getCacheKeyId(key));
     }

@@ -61,6 +61,9 @@ abstract class CachedRole implements CachedDomainDataAccess {
     /** The hashes of all that a value depends on, apart from the role. */
     abstract LongStream itemsOf(SharedSessionContractImplementor session, Key key, Object value);
 
+    /** Lets a write verify what a hit has served. */
+    void markAsOld(SharedSessionContractImplementor session, Key key) {}
+
     /** Adds what else is outdated if the application evicts rows, which it has changed in some way. */
     abstract void addDependents(Changes changes);
 
@@ -94,7 +97,13 @@ abstract class CachedRole implements CachedDomainDataAccess {
         Object value = admission.admits(name, refusal(session, own)) && !admission.isRemoving(session)
                 ? region.get(SessionContext.of(session), own.stored)
                 : null;
-        return value != null && fits(session, own, value) ? value : null;
+        if (value == null || !fits(session, own, value)) {
+            return null;
+        }
+        if (!session.isDefaultReadOnly()) {
+            markAsOld(session, own);
+        }
+        return value;
     }
 
     @Override

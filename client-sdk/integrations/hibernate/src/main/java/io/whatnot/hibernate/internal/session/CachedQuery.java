@@ -176,6 +176,10 @@ public final class CachedQuery {
         }
     }
 
+    boolean isHit() {
+        return hit != null;
+    }
+
     /** Whether a hit has failed before its first row, because it is of a query with the same SQL, but other types. */
     boolean hasUnfitHit() {
         return hit != null && !isReading;

@@ -5,6 +5,7 @@ import io.whatnot.hibernate.internal.cluster.Changes;
 import io.whatnot.hibernate.internal.cluster.ClusterLink;
 import io.whatnot.hibernate.internal.cluster.Hashes;
 import io.whatnot.hibernate.internal.invalidation.Statements;
+import io.whatnot.hibernate.internal.stale.Verifier;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,8 @@ public final class PlainStatements implements SecondLevelCache {
         @Override
         public void add(long group) {
             if (groups.add(group)) {
+                Verifier.beforePlainWrite(
+                        entity -> group == Hashes.EVERYTHING || group == Hashes.role(entity.getRootEntityName()));
                 uncommitted.merge(group, 1, Integer::sum);
                 isMarked = false;
             }

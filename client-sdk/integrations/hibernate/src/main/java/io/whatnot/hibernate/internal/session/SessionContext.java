@@ -11,14 +11,17 @@ import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.hibernate.SessionEventListener;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
+import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.transaction.spi.TransactionObserver;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,9 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
     /** That of a load by id which has not asked the cache yet. */
     @Nullable
     Object loadingId;
+
+    /** The entities that the cache has served, until Hibernate has assembled them. */
+    final Set<EntityKey> hits = new HashSet<>(0);
 
     private final SharedSessionContractImplementor session;
 
@@ -101,6 +107,10 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
         boolean isIt = id.equals(loadingId);
         loadingId = null;
         return isIt;
+    }
+
+    public void served(EntityKey entity) {
+        hits.add(entity);
     }
 
     public @Nullable CachedQuery query() {
@@ -319,6 +329,7 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
             snapshot = null;
 
             releases.clear();
+            hits.clear();
             loads.forEach((store, ofStore) -> ofStore.forEach((key, load) -> refuse(store, Obstacle.ROLLED_BACK)));
             loads.clear();
         }

@@ -3,6 +3,9 @@ package io.whatnot.hibernate.internal.session;
 import io.whatnot.hibernate.internal.admission.Getters;
 import io.whatnot.hibernate.internal.admission.Origin;
 import io.whatnot.hibernate.internal.admission.SqlText;
+import io.whatnot.hibernate.internal.stale.BoundSessions;
+import io.whatnot.hibernate.internal.stale.OldState;
+import io.whatnot.hibernate.internal.stale.Verifier;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -28,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sees each query and each bulk or native statement. Hibernate's own report of writes leaves out join tables, and for stateless sessions
- * all tables. And it does not tell a cache where a load comes from.
+ * all tables. And it does not tell a cache where a load comes from. Without the cache, it only serves the {@link Verifier}.
  */
 @SuppressWarnings("serial") // Hibernate serializes a session factory by its name
-public final class StatementListener extends JdbcServicesImpl {
+public final class StatementListener extends JdbcServicesImpl implements BoundSessions.Verifying {
     /** Installs it in place of Hibernate's own service. */
-    public static final StandardServiceInitiator<JdbcServices> INITIATOR = new StandardServiceInitiator<>() {
+    public record Initiator(boolean hasCache) implements StandardServiceInitiator<JdbcServices> {
         @Override
         public Class<JdbcServices> getServiceInitiated() {
             return JdbcServices.class;
@@ -41,30 +44,47 @@ public final class StatementListener extends JdbcServicesImpl {
 
         @Override
         public JdbcServices initiateService(Map<String, Object> settings, ServiceRegistryImplementor registry) {
-            return new StatementListener(registry);
+            return new StatementListener(registry, hasCache);
         }
-    };
+    }
 
     /** All its other methods end in those that take a creator of statements. */
-    private static final JdbcSelectExecutor SELECTS =
-            Interception.of(JdbcSelectExecutor.class, (proxy, method, arguments) -> {
-                if (method.getName().equals("executeQuery")
-                        && arguments[arguments.length - 2] instanceof JdbcSelectExecutor.StatementCreator) {
-                    return select(method, arguments);
-                }
-                return method.isDefault()
-                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
-                        : proceed(method, arguments);
-            });
+    private final JdbcSelectExecutor selects = Interception.of(JdbcSelectExecutor.class, (proxy, method, arguments) -> {
+        if (method.getName().equals("executeQuery")
+                && arguments[arguments.length - 2] instanceof JdbcSelectExecutor.StatementCreator) {
+            return select(method, arguments);
+        }
+        return method.isDefault()
+                ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                : proceed(method, arguments);
+    });
 
-    private StatementListener(ServiceRegistryImplementor registry) {
+    private final boolean hasCache;
+
+    /** Without the cache, queries matter only once there are old entities, because some of them write. */
+    private volatile boolean seesQueries;
+
+    private StatementListener(ServiceRegistryImplementor registry, boolean hasCache) {
         super(registry);
+        this.hasCache = hasCache;
+        this.seesQueries = hasCache;
+    }
+
+    /** Without the cache, the libraries that a context needs may be missing. */
+    private @Nullable SessionContext contextOf(ExecutionContext execution) {
+        return hasCache ? SessionContext.ifCached(execution.getSession()) : null;
+    }
+
+    @Override
+    public void expectOldEntities() {
+        seesQueries = true;
     }
 
     @Override
     public JdbcMutationExecutor getJdbcMutationExecutor() {
         return (statement, parameters, prepare, check, execution) -> {
-            SessionContext context = SessionContext.ifCached(execution.getSession());
+            Verifier.beforeStatement(statement, parameters, execution.getSession());
+            SessionContext context = contextOf(execution);
             SessionContext.Sending<Integer, RuntimeException> sending = () ->
                     StandardJdbcMutationExecutor.INSTANCE.execute(statement, parameters, prepare, check, execution);
             if (context == null) {
@@ -89,13 +109,17 @@ public final class StatementListener extends JdbcServicesImpl {
 
     @Override
     public JdbcSelectExecutor getJdbcSelectExecutor() {
-        return SELECTS;
+        return seesQueries ? selects : super.getJdbcSelectExecutor();
     }
 
-    private static @Nullable Object select(Method method, @Nullable Object[] arguments) throws Throwable {
+    private @Nullable Object select(Method method, @Nullable Object[] arguments) throws Throwable {
         JdbcOperation statement = (JdbcOperation) Objects.requireNonNull(arguments[0]);
         ExecutionContext execution = (ExecutionContext) Objects.requireNonNull(arguments[2]);
-        SessionContext context = SessionContext.ifCached(execution.getSession());
+        if (!statement.getSqlString().regionMatches(true, 0, "select", 0, "select".length())) {
+            Verifier.beforeStatement(
+                    statement, (JdbcParameterBindings) Objects.requireNonNull(arguments[1]), execution.getSession());
+        }
+        SessionContext context = contextOf(execution);
         if (context == null) {
             return proceed(method, arguments);
         }
@@ -185,7 +209,12 @@ public final class StatementListener extends JdbcServicesImpl {
             try {
                 context.query = query;
                 arguments[arguments.length - 1] = query.around(consumer, statement, execution.getSession());
-                return proceed(method, arguments);
+                Object result = proceed(method, arguments);
+                if (query.isHit() && statement.getSqlString().contains(" join ")) { // it may have fetched collections
+                    OldState.markCollections(
+                            execution.getSession().getPersistenceContextInternal(), OldState.Cause.QUERY_CACHE);
+                }
+                return result;
             } catch (RuntimeException | AssertionError e) {
                 if (!query.hasUnfitHit() && hasKey(execution)) {
                     throw e;

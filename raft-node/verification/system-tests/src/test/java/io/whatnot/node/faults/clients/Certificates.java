@@ -6,10 +6,11 @@ import io.grpc.TlsChannelCredentials;
 import io.whatnot.client.Credentials;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Tls;
+import io.whatnot.core.grpc.TlsCredentials;
+import io.whatnot.core.testing.Wires;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.core.wire.TrialAuthority;
-import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -99,7 +100,7 @@ public record Certificates(boolean secure) implements AutoCloseable {
 
     /** A way to the nodes for whoever looks at them as other nodes do. */
     public static GrpcWire wire() {
-        ChannelCredentials credentials = InsecureChannelCredentials.create();
+        TlsCredentials credentials = null;
         if (areUsed()) {
             Path folder = Path.of(System.getProperty(PROPERTY));
             try (TlsFiles files =
@@ -109,8 +110,7 @@ public record Certificates(boolean secure) implements AutoCloseable {
                 throw new UncheckedIOException(e);
             }
         }
-        ChannelCredentials used = credentials;
-        return new GrpcWire(endpoint -> PeerChannels.open(endpoint, used), PeerChannels::callingLoop);
+        return Wires.with(credentials);
     }
 
     /** How the administrator's clients of etcd's API connect. */

@@ -41,8 +41,11 @@ final class GuestProcess {
 
     private static String answer(String[] words, NamespaceManager whatnot, Namespace shop) throws Exception {
         switch (words[0]) {
-            case "lock" ->
-                shop.lease(words[1]).waitTimeout(Duration.ofSeconds(60)).acquire();
+            case "lock" -> // the owner lets a test repeat the command
+                shop.lease(words[1])
+                        .owner("application")
+                        .waitTimeout(Duration.ofSeconds(60))
+                        .acquire();
             case "overflow" -> overflow();
             case "choke" -> choke();
             case "jam" -> RaftLock.take(words[1]);
