@@ -24,6 +24,9 @@ final class CiStepsTest {
             [ERROR] Tests run: 3, Failures: 1, Errors: 1, Skipped: 0, Time elapsed: 2.0 s <<< FAILURE! -- in io.whatnot.ChurnTest
             [ERROR] io.whatnot.ChurnTest.theDataSurvives(int, Path)[2] -- Time elapsed: 1.2 s <<< FAILURE!
             java.lang.AssertionError: repeat with -Dchurn.seeds=1 -Dseed=17
+            \tat org.junit.Assertions.fail(Assertions.java:3)
+            \tat io.whatnot.ChurnTest.check(ChurnTest.java:40)
+            \tat io.whatnot.ChurnTest.theDataSurvives(ChurnTest.java:20)
             [ERROR] io.whatnot.ChurnTest.executionError -- Time elapsed: 2.0 s <<< ERROR!
             java.lang.IllegalStateException: ChurnTest has left behind a TestCluster
             [WARNING] Tests run: 1, Failures: 0, Errors: 0, Skipped: 1, Time elapsed: 0.1 s -- in io.whatnot.ConsoleTest
@@ -53,7 +56,7 @@ final class CiStepsTest {
     }
 
     @Test
-    void aRunGoesOnAfterFailuresAndListsEachWithItsSeedAndItsCommand() throws Exception {
+    void aRunGoesOnAfterFailuresAndListsEachWithItsSeedItsCommandAndItsCause() throws Exception {
         Files.writeString(folder.resolve("maven"), MAVEN);
 
         Run run = run("""
@@ -69,8 +72,11 @@ final class CiStepsTest {
                         == The failures, each with the command that repeats it
                         verify: ChurnTest.theDataSurvives, seed 17
                             scripts/test ChurnTest.theDataSurvives -Dchurn.seeds=1 -Dseed=17
+                            | java.lang.AssertionError: repeat with -Dchurn.seeds=1 -Dseed=17
+                            | at io.whatnot.ChurnTest.check(ChurnTest.java:40)
                         verify: ChurnTest
                             scripts/test ChurnTest
+                            | java.lang.IllegalStateException: ChurnTest has left behind a TestCluster
                         verify: ConsoleTest (skipped)
                             scripts/test ConsoleTest
                         verify: HeapTest (crashed)
