@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * time-out; then the usual rules apply alone.
  *
  * <p>Closed connections alone start no election, because a proxy that restarts closes them too.
+ *
+ * <p>A follower also stands early after a candidate with a shorter log has failed; see {@link #refused}.
  */
 public final class EarlyElection {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
@@ -48,6 +50,8 @@ public final class EarlyElection {
     public interface Follower {
         /** Whether it is a follower in this term. */
         boolean followsIn(long term);
+
+        boolean knowsLeader();
 
         /** Whether it is a voter with its state, and has not just started. */
         boolean mayVote();
@@ -142,10 +146,14 @@ public final class EarlyElection {
         LOG.info(
                 "The leader {} has closed its connections and accepts no new one. A new election is due.", loss.leader);
         loss.isConfirmed = true;
-        long earlier = follower.voters().stream()
-                .filter(voter -> !voter.equals(loss.leader) && voter.compareTo(self) < 0)
+        scheduler.schedule(turnWithout(loss.leader) * TURN_MILLIS, () -> stand(loss, TURN_MILLIS));
+    }
+
+    /** How many voters go before this node, if that one is left out. */
+    private long turnWithout(String absent) {
+        return follower.voters().stream()
+                .filter(voter -> !voter.equals(absent) && voter.compareTo(self) < 0)
                 .count();
-        scheduler.schedule(earlier * TURN_MILLIS, () -> stand(loss, TURN_MILLIS));
     }
 
     /** Stands again and again, because the other followers may notice a moment later. */
@@ -171,6 +179,26 @@ public final class EarlyElection {
         }
         follower.timeOutLeader(loss.term); // the leader's last messages may have been handled only just now
         return true;
+    }
+
+    /**
+     * This node has refused its vote. If its own log is longer, and the candidate has not won after half a time-out, it
+     * stands itself.
+     *
+     * <p>Voters that have lost their state give each other pre-votes, but can't win without this node. Each of their
+     * attempts begins a term, and JRaft then restarts the election timer. So this node's own time-out might never come.
+     */
+    void refused(String candidate, long term, long lastLogIndex) {
+        long turnMillis = electionTimeoutMillis / 20;
+        scheduler.schedule(electionTimeoutMillis / 2 + turnWithout(candidate) * turnMillis, () -> {
+            if (follower.followsIn(term)
+                    && !follower.knowsLeader()
+                    && follower.mayVote()
+                    && follower.lastLogIndex() > lastLogIndex) {
+                follower.timeOutLeader(term);
+                follower.stand();
+            }
+        });
     }
 
     /** This node has granted a pre-vote, and leaves the candidate time to win. */

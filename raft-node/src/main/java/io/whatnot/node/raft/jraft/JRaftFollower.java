@@ -70,6 +70,12 @@ public final class JRaftFollower implements EarlyElection.Follower {
     }
 
     @Override
+    public boolean knowsLeader() {
+        Node running = node.get();
+        return running != null && running.getLeaderId() != null;
+    }
+
+    @Override
     public boolean mayVote() {
         return voter.mayStand() && voters().contains(self);
     }

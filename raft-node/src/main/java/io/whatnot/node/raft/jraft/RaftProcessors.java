@@ -95,9 +95,15 @@ public final class RaftProcessors {
 
         @Override
         public Message processRequest0(RaftServerService service, RequestVoteRequest request, RpcRequestClosure done) {
-            return request.getPreVote()
-                    ? preVote(service, request, done)
-                    : voter.vote(request, () -> super.processRequest0(service, request, done));
+            return request.getPreVote() ? preVote(service, request, done) : vote(service, request, done);
+        }
+
+        private Message vote(RaftServerService service, RequestVoteRequest request, RpcRequestClosure done) {
+            Message response = voter.vote(request, () -> super.processRequest0(service, request, done));
+            if (response instanceof RequestVoteResponse vote && !vote.getGranted()) {
+                early.refused(request.getServerId(), request.getTerm(), request.getLastLogIndex());
+            }
+            return response;
         }
 
         private Message preVote(RaftServerService service, RequestVoteRequest request, RpcRequestClosure done) {

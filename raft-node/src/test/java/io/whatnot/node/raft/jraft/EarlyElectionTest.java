@@ -27,6 +27,7 @@ final class EarlyElectionTest {
         boolean isReady = true;
         boolean mayVote = true;
         boolean isConnected;
+        boolean knowsLeader;
         boolean hasTimedOut;
         int pings;
         int stands;
@@ -34,6 +35,11 @@ final class EarlyElectionTest {
         @Override
         public boolean followsIn(long asked) {
             return asked == term;
+        }
+
+        @Override
+        public boolean knowsLeader() {
+            return knowsLeader;
         }
 
         @Override
@@ -96,6 +102,28 @@ final class EarlyElectionTest {
 
         assertThat(follower.stands).isEqualTo(2);
         assertThat(clock.pending()).isZero();
+    }
+
+    @Test
+    void aFollowerWithALongerLogStandsBeforeAFailedCandidateCanTryAgain() {
+        election.refused("c", TERM, LAST_INDEX - 1);
+
+        clock.pass(TIMEOUT_MILLIS / 2);
+        assertThat(follower.stands).isZero();
+        clock.pass(TIMEOUT_MILLIS / 4);
+        assertThat(follower.stands).isOne();
+    }
+
+    @Test
+    void aRefusalStartsNoElectionWithoutALongerLogInAnotherTermOrIfSomebodyHasWon() {
+        election.refused("c", TERM, LAST_INDEX);
+        election.refused("c", TERM - 1, LAST_INDEX - 1);
+        clock.pass(TIMEOUT_MILLIS);
+        election.refused("c", TERM, LAST_INDEX - 1);
+        follower.knowsLeader = true;
+        clock.pass(TIMEOUT_MILLIS);
+
+        assertThat(follower.hasTimedOut).isFalse();
     }
 
     @Test
