@@ -124,6 +124,7 @@ final class ConsoleTruthTest {
             await().atMost(SOON).until(() -> leader.timeMillis() > lockedMillis + 4_000);
             console.open("ada", "tree/times/a");
             browser.awaitText(".details", "Expires in", "setup");
+            browser.awaitText(".held header", "for ");
 
             long left = seconds(".details dl", "Expires in");
             long age = seconds(".held header", "for ");

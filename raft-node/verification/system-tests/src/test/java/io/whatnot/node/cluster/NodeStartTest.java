@@ -358,12 +358,11 @@ final class NodeStartTest {
 
     private void awaitServing() {
         try (GrpcWire wire = Wires.plain()) {
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> wire.status(client)
-                            .handle((status, failure) -> failure == null ? status : V1.StatusReply.getDefaultInstance())
-                            .join()
-                            .getRole()
-                            .equals("leader"));
+            await().until(() -> wire.status(client)
+                    .handle((status, failure) -> failure == null ? status : V1.StatusReply.getDefaultInstance())
+                    .join()
+                    .getRole()
+                    .equals("leader"));
         }
     }
 

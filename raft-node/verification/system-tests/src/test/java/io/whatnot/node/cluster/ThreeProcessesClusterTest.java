@@ -322,7 +322,7 @@ final class ThreeProcessesClusterTest {
         cluster.node(two).kill();
         await().until(() -> !cluster.role(survivor).equals("leader"));
         cluster.restart(one);
-        await().atMost(Duration.ofSeconds(20)).until(() -> cluster.role(one).equals("rejoining"));
+        await().until(() -> cluster.role(one).equals("rejoining"));
         await().during(Duration.ofSeconds(3))
                 .atMost(Duration.ofSeconds(20))
                 .until(() -> nobodyLeads(survivor, one)); // the third may have more than the survivor
@@ -348,12 +348,16 @@ final class ThreeProcessesClusterTest {
 
     /** A client whose session has a short ttl, so that a new epoch is not waited for long. */
     private NamespaceManager shortLived(String name) {
+        return shortLived(name, cluster.endpoint(0) + "," + cluster.endpoint(1) + "," + cluster.endpoint(2));
+    }
+
+    private NamespaceManager shortLived(String name, String endpoints) {
         return NamespaceManager.builder()
                 .name(name)
                 .cluster("test")
                 .sessionTtl(Duration.ofSeconds(4))
                 .requestTimeout(Duration.ofSeconds(30))
-                .connect(cluster.endpoint(0) + "," + cluster.endpoint(1) + "," + cluster.endpoint(2));
+                .connect(endpoints);
     }
 
     /**
@@ -372,7 +376,7 @@ final class ThreeProcessesClusterTest {
             int paused = (leader + 1) % 3;
             int other = (leader + 2) % 3;
             long epoch;
-            try (NamespaceManager client = shortLived("client")) {
+            try (NamespaceManager client = shortLived("client", cluster.endpoint(leader))) {
                 Namespace ns = client.namespace("shop");
                 ns.put("/before/" + run, Value.of("x"));
                 cluster.awaitCaughtUp(paused, leader);
@@ -386,8 +390,7 @@ final class ThreeProcessesClusterTest {
                 cluster.node(other).kill();
             }
             cluster.restart(other);
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> cluster.role(other).equals("rejoining"));
+            await().until(() -> cluster.role(other).equals("rejoining"));
             cluster.node(paused).resume();
             await().during(Duration.ofSeconds(3))
                     .atMost(Duration.ofSeconds(20))
