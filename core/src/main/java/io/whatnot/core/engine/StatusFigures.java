@@ -4,9 +4,8 @@ import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.keys.KeySpace;
 import io.whatnot.core.state.rules.Trees;
-import io.whatnot.core.time.ProcessUsage;
 
-/** The figures of a node's status that come from its state and from its process. */
+/** The figures of a node's status that come from its state and from its heap. */
 final class StatusFigures {
     private StatusFigures() {}
 
@@ -26,7 +25,7 @@ final class StatusFigures {
                 .setStateBytes(state.bytes())
                 .setFeatureLevel(state.level());
         addKeys(state, status);
-        addProcess(status);
+        addHeap(status);
         return status;
     }
 
@@ -45,13 +44,9 @@ final class StatusFigures {
                 .putCounters("key_history_bytes", state.keys().historyBytes());
     }
 
-    private static void addProcess(V1.StatusReply.Builder status) {
+    private static void addHeap(V1.StatusReply.Builder status) {
         Runtime jvm = Runtime.getRuntime();
-        ProcessUsage usage = ProcessUsage.now();
-        usage.cpuNanos().ifPresent(nanos -> status.putCounters("process_cpu_micros", nanos / 1000));
-        usage.contextSwitches().ifPresent(switches -> status.putCounters("process_context_switches", switches));
-        status.putCounters("process_start_millis", ProcessUsage.startMillis())
-                .putCounters("heap_bytes", jvm.totalMemory() - jvm.freeMemory())
+        status.putCounters("heap_bytes", jvm.totalMemory() - jvm.freeMemory())
                 .putCounters("heap_bytes_max", jvm.maxMemory());
     }
 }

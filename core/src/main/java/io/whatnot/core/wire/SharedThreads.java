@@ -27,9 +27,9 @@ public final class SharedThreads {
 
     private static final long IDLE_SECONDS = 60;
 
-    private static final ThreadPoolExecutor RESOLVERS = new ThreadPoolExecutor(
+    private static final ThreadPoolExecutor BLOCKING = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-                Thread thread = new Thread(task, "whatnot-resolver");
+                Thread thread = new Thread(task, "whatnot-blocking");
                 thread.setDaemon(true);
                 return thread;
             });
@@ -47,14 +47,14 @@ public final class SharedThreads {
     public static synchronized SharedThreads use() {
         if (uses++ == 0) {
             EARLIER.addAll(running());
-            RESOLVERS.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+            BLOCKING.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         }
         return new SharedThreads();
     }
 
-    /** For the lookups of names, which block. */
-    public static Executor resolvers() {
-        return RESOLVERS;
+    /** For short tasks that block, such as the lookup of a name. The caller must bound their number. */
+    public static Executor blocking() {
+        return BLOCKING;
     }
 
     /** Ends this use without waiting. Returns whether it was the last. */
@@ -83,7 +83,7 @@ public final class SharedThreads {
 
     private static synchronized boolean countDown() {
         if (--uses == 0) {
-            RESOLVERS.setKeepAliveTime(0, TimeUnit.SECONDS);
+            BLOCKING.setKeepAliveTime(0, TimeUnit.SECONDS);
         }
         return uses == 0;
     }

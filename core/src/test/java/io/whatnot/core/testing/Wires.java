@@ -39,7 +39,7 @@ public final class Wires {
         return new GrpcChannel.Options(
                 LOOP,
                 NioSocketChannel::new,
-                SharedThreads.resolvers(),
+                SharedThreads.blocking(),
                 TlsContext.ofClient(credentials),
                 GrpcWire.LIMITS,
                 Map.of(),

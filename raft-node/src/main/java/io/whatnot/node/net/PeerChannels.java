@@ -31,7 +31,7 @@ public final class PeerChannels {
                 new GrpcChannel.Options(
                         loop,
                         Sockets.available()::channel,
-                        SharedThreads.resolvers(),
+                        SharedThreads.blocking(),
                         TlsContext.ofClient(credentials),
                         GrpcWire.LIMITS,
                         settings));

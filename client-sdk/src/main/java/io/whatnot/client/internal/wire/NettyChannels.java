@@ -87,7 +87,7 @@ public final class NettyChannels implements AutoCloseable {
                 new GrpcChannel.Options(
                         loops.next(),
                         NioSocketChannel::new,
-                        SharedThreads.resolvers(),
+                        SharedThreads.blocking(),
                         secured,
                         GrpcWire.LIMITS,
                         Map.of()));

@@ -23,14 +23,13 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Begins the calls of whatnot.proto. With access control, it refuses an unauthenticated call before it reads any of its messages. */
 record ClientCalls(
         Engine engine,
         Authenticator authenticator,
         Gatekeeper gatekeeper,
-        Supplier<V1.StatusReply> status,
+        StatusCalls status,
         LoginCalls logins,
         FoundCalls founding)
         implements Service {
@@ -70,7 +69,7 @@ record ClientCalls(
                         V1.WatchFrame.getDefaultInstance(),
                         (FrameStream<V1.WatchReply> replies) -> engine.watch(replies, peer));
             case Methods.LOGIN -> logins.begin(call, address);
-            case Methods.STATUS -> new UnaryRequest(call, _ -> call.reply(status.get()));
+            case Methods.STATUS -> new UnaryRequest(call, _ -> status.answer(call::reply));
             default -> new UnaryRequest(call, _ -> founding.answer(peer, address, call::reply, call::end));
         };
     }

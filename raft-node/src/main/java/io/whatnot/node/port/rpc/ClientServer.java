@@ -4,6 +4,7 @@ import io.whatnot.core.engine.Engine;
 import io.whatnot.core.grpc.ConnectionLimits;
 import io.whatnot.core.grpc.TlsCredentials;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.time.ProcessUsage;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.node.access.Authenticator;
 import io.whatnot.node.access.Gatekeeper;
@@ -80,7 +81,7 @@ public final class ClientServer implements AutoCloseable {
                         engine,
                         new Authenticator(cluster, nodes, gatekeeper),
                         gatekeeper,
-                        status,
+                        new StatusCalls(status, ProcessUsage::now),
                         new LoginCalls(gatekeeper::login, engine::streamBroken),
                         new FoundCalls(engine, gatekeeper, status, found)));
     }
