@@ -14,6 +14,7 @@ import java.util.stream.LongStream;
 import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A client needs one lease for each cache that it reads, and only while the application has that cache. */
 final class ManyCachesTest extends Processes {
@@ -45,6 +46,7 @@ final class ManyCachesTest extends Processes {
 
     @Test
     @Tag("slow")
+    @Timeout(600)
     void tenThousandCachesThatComeAndGoLeaveNothingInTheSession() throws Exception {
         Namespace own = readerClient.namespace("shop");
         for (int number = 0; number < 10_000; number++) {
