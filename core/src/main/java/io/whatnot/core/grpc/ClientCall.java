@@ -35,7 +35,7 @@ public final class ClientCall extends Call {
     private boolean hasHeaders;
 
     ClientCall(GrpcChannel channel, String path, Listener listener) {
-        super(channel.loop(), new Messages(channel.messageBytesMax(), false));
+        super(channel.loop(), new Messages(channel.messageBytesMax(), false, null));
         this.channel = channel;
         this.path = path;
         this.listener = listener;

@@ -29,7 +29,9 @@ public abstract sealed class GrpcConnection extends Http2ConnectionHandler permi
     private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
 
     /** Messages wait in their streams while the socket is full. Only headers and answers to control frames pile up behind it. */
-    private static final long UNREAD_BYTES_MAX = 16 << 20;
+    private static final long UNREAD_BYTES_MAX = 2 << 20;
+
+    private static final long UNREAD_BYTES_PER_CALL = 512;
 
     final ConnectionLimits limits;
     final Http2Connection.PropertyKey readers = connection().newKey();
@@ -67,7 +69,8 @@ public abstract sealed class GrpcConnection extends Http2ConnectionHandler permi
     @Override
     public void channelReadComplete(ChannelHandlerContext ignored) throws Exception {
         super.channelReadComplete(context);
-        if (socket().isActive() && socket().bytesBeforeWritable() > UNREAD_BYTES_MAX) {
+        long unreadMax = UNREAD_BYTES_MAX + UNREAD_BYTES_PER_CALL * limits.callsMax();
+        if (socket().isActive() && socket().bytesBeforeWritable() > unreadMax) {
             abort(new IOException("the peer sends, but does not read"));
         }
     }

@@ -22,7 +22,10 @@ public final class Messages {
     static final int PREFIX_BYTES = 5;
     private static final byte[] NOTHING = {};
 
-    /** Accounts for the messages that are still arriving. */
+    /** A message up to this size costs no more than its call. */
+    private static final int SMALL_BYTES = 1 << 10;
+
+    /** Accounts for the messages that are still arriving, unless they are small or arrive in one piece. */
     public interface Memory {
         void reserve(int bytes) throws StatusException;
 
@@ -30,7 +33,7 @@ public final class Messages {
     }
 
     private int bytesMax;
-    private @Nullable Memory memory;
+    private final @Nullable Memory memory;
     private final boolean isGzip;
 
     private long prefix;
@@ -43,15 +46,16 @@ public final class Messages {
     private byte[] message = NOTHING;
 
     private int messageBytes;
+    private int reservedBytes;
 
-    Messages(int bytesMax, boolean isGzip) {
+    Messages(int bytesMax, boolean isGzip, @Nullable Memory memory) {
+        this.memory = memory;
         this.bytesMax = bytesMax;
         this.isGzip = isGzip;
     }
 
-    void limit(int lowerBytesMax, @Nullable Memory accounts) {
+    void limit(int lowerBytesMax) {
         bytesMax = lowerBytesMax;
-        memory = accounts;
     }
 
     /** It leaves room for the header of a frame before its first byte. */
@@ -96,7 +100,7 @@ public final class Messages {
             prefix = prefix << Byte.SIZE | bytes.readUnsignedByte();
         }
         if (length < 0) {
-            begin();
+            begin(bytes.readableBytes());
         }
         int count = Math.min(bytes.readableBytes(), length - messageBytes);
         if (messageBytes + count > message.length) {
@@ -118,9 +122,10 @@ public final class Messages {
 
     /** Forgets the message that has begun. */
     void clear() {
-        if (length >= 0 && memory != null) {
-            memory.release(length);
+        if (reservedBytes > 0 && memory != null) {
+            memory.release(reservedBytes);
         }
+        reservedBytes = 0;
         length = -1;
         message = NOTHING;
         messageBytes = 0;
@@ -128,13 +133,14 @@ public final class Messages {
         prefixBytes = 0;
     }
 
-    private void begin() throws StatusException {
+    private void begin(int arrivedBytes) throws StatusException {
         if (prefix >>> Integer.SIZE > (isGzip ? 1 : 0)) {
             throw new StatusException(Code.INTERNAL, "a message is compressed, but its call names no encoding");
         }
         int size = checked(prefix & 0xffff_ffffL);
-        if (memory != null) {
+        if (memory != null && size > Math.max(SMALL_BYTES, arrivedBytes)) {
             memory.reserve(size);
+            reservedBytes = size;
         }
         length = size;
     }

@@ -56,8 +56,8 @@ public final class ServerCall extends Call {
     }
 
     /** Lowers the limit of the connection. Call it at the beginning. */
-    public void limitMessages(int bytesMax, Messages.@Nullable Memory memory) {
-        messages.limit(bytesMax, memory);
+    public void limitMessages(int bytesMax) {
+        messages.limit(bytesMax);
     }
 
     /** With 1, the call is ready when all its messages have left. With 0, it never is. Call it at the beginning. */

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -24,18 +25,23 @@ public final class ServerConnection extends GrpcConnection {
     /** The time for the calls that a client has begun before it read the first GOAWAY. */
     private static final long RETIRING_MILLIS = 2_000;
 
-    private final Service service;
+    static final Status CLOSING = new Status(Code.UNAVAILABLE, "the server is closing the connection");
 
-    private ServerConnection(Http2Setup.Codec codec, Service service) {
+    private final Service service;
+    private final Messages.Memory memory;
+
+    private ServerConnection(Http2Setup.Codec codec, Service service, Messages.Memory memory) {
         super(codec);
         this.service = service;
+        this.memory = memory;
         listen(new Calls());
     }
 
     /** Serves a socket whose TLS, if any, is in place. Call it on the socket's event loop. */
-    public static ServerConnection serve(Channel socket, ConnectionLimits limits, Service service) {
+    public static ServerConnection serve(
+            Channel socket, ConnectionLimits limits, Service service, Messages.Memory memory) {
         ServerConnection http2 =
-                Http2Setup.create(true, limits, Map.of(), codec -> new ServerConnection(codec, service));
+                Http2Setup.create(true, limits, Map.of(), codec -> new ServerConnection(codec, service, memory));
         http2.addTo(socket);
         return http2;
     }
@@ -55,6 +61,21 @@ public final class ServerConnection extends GrpcConnection {
                 onError(context, false, e);
             }
         });
+    }
+
+    /** Open calls get a status first. Without one, Node.js reports INTERNAL, which its users would not retry. */
+    @Override
+    public void close(ChannelHandlerContext ignored, ChannelPromise closed) throws Exception {
+        try {
+            connection().forEachActiveStream(stream -> {
+                if (stream.getProperty(readers) instanceof ServerCall call) {
+                    call.end(CLOSING);
+                }
+                return true;
+            });
+        } finally {
+            super.close(context, closed);
+        }
     }
 
     /** Tells the client to begin its next calls elsewhere. The open ones continue. */
@@ -130,7 +151,7 @@ public final class ServerConnection extends GrpcConnection {
         private ServerCall begin(Http2Stream stream, Http2Headers headers) {
             String encoding = GrpcHeaders.encoding(headers);
             ServerCall call = new ServerCall(
-                    ServerConnection.this, stream, new Messages(limits.messageBytesMax(), encoding != null));
+                    ServerConnection.this, stream, new Messages(limits.messageBytesMax(), encoding != null, memory));
             try {
                 if (encoding != null && !encoding.equals("gzip")) {
                     throw GrpcHeaders.unreadable(encoding);

@@ -236,7 +236,7 @@ final class Ends implements AutoCloseable {
                         if (tls != null) {
                             tls.secure(socket);
                         }
-                        accepted.add(ServerConnection.serve(socket, limits, service));
+                        accepted.add(ServerConnection.serve(socket, limits, service, new GrpcTargets.Counted()));
                     }
                 })
                 .bind(InetAddress.getLoopbackAddress(), port)

@@ -26,10 +26,11 @@ public final class GrpcTargets {
     public static void server(byte[] input) {
         EmbeddedChannel socket = new EmbeddedChannel();
         List<Observed> calls = new ArrayList<>();
-        ServerConnection.serve(socket, LIMITS, (call, _, _) -> {
+        Service service = (call, _, _) -> {
             calls.add(new Observed(call));
             return calls.getLast();
-        });
+        };
+        ServerConnection.serve(socket, LIMITS, service, new Counted());
         socket.pipeline().fireChannelRead(Http2CodecUtil.connectionPrefaceBuf());
         feed(socket, socket, input, calls);
     }
@@ -127,8 +128,7 @@ public final class GrpcTargets {
     static List<Object> outcomes(byte[] stream, int pieceBytes) {
         List<Object> outcomes = new ArrayList<>();
         Counted memory = new Counted();
-        Messages messages = new Messages(0, true);
-        messages.limit(2 << 20, memory);
+        Messages messages = new Messages(2 << 20, true, memory);
         try {
             for (int from = 0; from < stream.length; from += pieceBytes) {
                 ByteBuf piece = Unpooled.wrappedBuffer(stream, from, Math.min(pieceBytes, stream.length - from));
@@ -149,7 +149,7 @@ public final class GrpcTargets {
         return outcomes;
     }
 
-    private static final class Counted implements Messages.Memory {
+    static final class Counted implements Messages.Memory {
         long bytes;
 
         @Override

@@ -90,6 +90,19 @@ final class ServerConnectionTest {
         assertServes();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void openCallsGetAStatusBeforeTheirConnectionCloses(Kind kind) throws Exception {
+        ends.serve(Kind.OURS);
+        End client = ends.client(kind).apply(0);
+        End server = ends.served.take();
+
+        ends.accepted.getFirst().socket().close();
+
+        assertThat(client.closed.get()).isEqualTo(ServerConnection.CLOSING);
+        assertThat(server.closed.get()).isEqualTo(ServerConnection.CLOSING);
+    }
+
     @Test
     void cancelledCallsLeaveNothingOpen() throws Exception {
         ends.serve(Kind.OURS);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.netty.channel.Channel;
+import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.grpc.Code;
 import io.whatnot.core.grpc.ConnectionLimits;
 import io.whatnot.core.grpc.ServerConnection;
@@ -40,11 +41,13 @@ public final class GrpcPort implements AutoCloseable {
             Service service)
             throws IOException {
         this.listener = listener;
+        MemoryBudget arriving = new MemoryBudget(HeapBudget.own().arrivingBytes(limits.messageBytesMax()));
         try {
             this.server = listener.listen(
                     address,
                     TlsContext.ofServer(credentials, TlsContext.HTTP_2),
-                    connection -> ServerConnection.serve(connection, limits, service));
+                    connection -> ServerConnection.serve(
+                            connection, limits, service, new UnfinishedMessages(arriving.share())));
         } catch (IOException | RuntimeException e) {
             listener.close();
             throw e;

@@ -64,6 +64,11 @@ public record HeapBudget(long heapBytes) {
         return heapBytes / 16;
     }
 
+    /** The most bytes of the messages that are still arriving at one port. A few of the largest always fit. */
+    public long arrivingBytes(int messageBytesMax) {
+        return Math.max(4L * messageBytesMax, heapBytes / 16);
+    }
+
     /** The minimum share of the state. If the state gets only this, the heap is too small for the other settings. */
     public long leastStateBytes() {
         return heapBytes / 8;

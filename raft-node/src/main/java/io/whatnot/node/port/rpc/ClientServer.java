@@ -23,7 +23,9 @@ public final class ClientServer implements AutoCloseable {
     /** The largest frame that the server accepts from a client. */
     public static final int FRAME_BYTES_MAX = 4 << 20;
 
-    private static final int STREAMS_MAX = 64;
+    /** Clients assume this limit until they have read the settings (RFC 9113, section 6.5.2). */
+    private static final int STREAMS_MAX = 100;
+
     private static final int WINDOW_BYTES = 1 << 20;
 
     /**

@@ -49,7 +49,7 @@ final class LoginCalls {
             leave(address);
             throw new StatusException(Code.UNAVAILABLE, "too many logins at the same time; try again");
         }
-        call.limitMessages(BYTES_MAX, null);
+        call.limitMessages(BYTES_MAX);
         Future<?> deadline = call.executor()
                 .schedule(
                         () -> call.end(new Status(

@@ -7,6 +7,7 @@ import io.whatnot.core.grpc.Code;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.UnreadBytes;
+import io.whatnot.node.net.MemoryBudget;
 import io.whatnot.node.port.etcd.call.EtcdError;
 import io.whatnot.node.port.etcd.call.EtcdMethod;
 import java.net.InetSocketAddress;
@@ -47,9 +48,9 @@ public final class Connection implements UnreadBytes.Client {
     final Connections all;
     final long id;
     final Credentials credentials;
-    final Budget.Share replies;
+    final MemoryBudget.Share replies;
 
-    private final Budget.Share requests;
+    private final MemoryBudget.Share requests;
     private final Channel channel;
     private final InetSocketAddress remote;
     private final Output output;

@@ -5,6 +5,7 @@ import io.whatnot.core.engine.Engine;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.access.Authenticator;
 import io.whatnot.node.access.Gatekeeper;
+import io.whatnot.node.net.MemoryBudget;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,8 +60,8 @@ public final class Connections {
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
     final Node node;
-    final Budget requests;
-    final Budget replies;
+    final MemoryBudget requests;
+    final MemoryBudget replies;
     final Outcomes outcomes = new Outcomes();
     final LongAdder callsBegun = new LongAdder();
     final LongAdder callsEnded = new LongAdder();
@@ -72,8 +73,8 @@ public final class Connections {
 
     public Connections(Node node, Limits limits) {
         this.node = node;
-        this.requests = new Budget(limits.requestBytes);
-        this.replies = new Budget(limits.replyBytes);
+        this.requests = new MemoryBudget(limits.requestBytes);
+        this.replies = new MemoryBudget(limits.replyBytes);
     }
 
     /** Takes on a channel, on its event loop, once its TLS handshake is over. */

@@ -47,7 +47,7 @@ public record EtcdService(Connection client, Map<String, EtcdMethod<?>> methods,
     }
 
     public void serve(Channel socket) {
-        client.onStopping(ServerConnection.serve(socket, LIMITS, this)::goAway);
+        client.onStopping(ServerConnection.serve(socket, LIMITS, this, this)::goAway);
     }
 
     @Override
@@ -60,7 +60,6 @@ public record EtcdService(Connection client, Map<String, EtcdMethod<?>> methods,
         if (method == null) {
             throw GrpcPort.noSuchMethod(path);
         }
-        call.limitMessages(Connection.MESSAGE_BYTES_MAX, this);
         return GrpcCall.start(call, client, method, headers);
     }
 
@@ -85,15 +84,11 @@ public record EtcdService(Connection client, Map<String, EtcdMethod<?>> methods,
 
     @Override
     public void reserve(int bytes) throws StatusException {
-        if (bytes > Connection.SMALL_BYTES) {
-            client.reserve(bytes);
-        }
+        client.reserve(bytes);
     }
 
     @Override
     public void release(int bytes) {
-        if (bytes > Connection.SMALL_BYTES) {
-            client.release(bytes);
-        }
+        client.release(bytes);
     }
 }

@@ -1,4 +1,4 @@
-package io.whatnot.node.port.etcd.connection;
+package io.whatnot.node.net;
 
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -6,40 +6,40 @@ import java.util.concurrent.atomic.AtomicLong;
  * Memory that all connections share. A connection may hold at most as much as is still free. So one greedy connection
  * gets half of it, and n of them leave 1/(n+1) to the others. Switches call this a dynamic threshold.
  */
-final class Budget {
+public final class MemoryBudget {
     private final long bytesMax;
     private final AtomicLong used = new AtomicLong();
 
-    Budget(long bytesMax) {
+    public MemoryBudget(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    long used() {
+    public long used() {
         return used.get();
     }
 
     /** Whether less than a quarter is free. */
-    boolean isScarce() {
+    public boolean isScarce() {
         return bytesMax - used.get() < bytesMax / 4;
     }
 
-    Share share() {
+    public Share share() {
         return new Share();
     }
 
     /** The part of one connection. Threads that take at the same time may overshoot by one item each. */
-    final class Share {
+    public final class Share {
         private final AtomicLong held = new AtomicLong();
 
-        long held() {
+        public long held() {
             return held.get();
         }
 
-        boolean fits(long bytes) {
+        public boolean fits(long bytes) {
             return held.get() + bytes <= bytesMax - used.get();
         }
 
-        boolean tryTake(long bytes) {
+        public boolean tryTake(long bytes) {
             if (!fits(bytes)) {
                 return false;
             }
@@ -48,12 +48,12 @@ final class Budget {
         }
 
         /** Counts bytes that exist already, whether they fit or not. */
-        void take(long bytes) {
+        public void take(long bytes) {
             held.addAndGet(bytes);
             used.addAndGet(bytes);
         }
 
-        void release(long bytes) {
+        public void release(long bytes) {
             if (bytes != 0) {
                 take(-bytes);
             }
