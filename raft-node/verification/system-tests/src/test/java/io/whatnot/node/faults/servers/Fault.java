@@ -61,7 +61,7 @@ enum Fault implements FaultKind {
     BREAK_CONNECTIONS("delay", 2, Faults::breakConnections),
     /** F6: a node comes back with old metadata, refuses, and is put right. */
     OLD_METADATA("metadata", 1, Faults::oldMetadata),
-    /** F11: a node can't write its metadata; it stops rather than vote without. */
+    /** F11: a node can't write its metadata; rather than vote without it, the node waits, or stops if its log is on disk. */
     BLOCK_METADATA("metadata", 1, Faults::blockMetadata),
     /** F17: the connections of clients swallow all bytes for good, while new ones work. */
     SILENT_CLIENTS("silence", 2, Survivors.OBJECTS_AND_LEASES, Faults::silenceClients),

@@ -559,6 +559,7 @@ final class Faults {
     String blockMetadata() throws IOException, InterruptedException {
         int node = follower();
         NodeProcess process = cluster.node(node);
+        int printedBefore = process.output().length();
         Path inTheWay = cluster.blockMetadata(node);
         List<Integer> others = shuffled();
         others.remove(/* element */ (Integer) node);
@@ -566,13 +567,25 @@ final class Faults {
         for (int next : others) {
             operate("to have " + cluster.id(next) + " lead", admin -> admin.transferLeadership(cluster.id(next)));
         }
-        boolean stopped = cluster.await(PATIENCE, () -> !process.isAlive());
-        if (!stopped || !process.output().contains("the node stops")) {
-            violated.accept("F11 who can't write its metadata stops", process.output());
+        if (!cluster.isForgetful()) {
+            boolean stopped = cluster.await(PATIENCE, () -> !process.isAlive());
+            if (!stopped || !process.output().contains("the node stops")) {
+                violated.accept("F11 a node with a log on disk stops without its metadata", process.output());
+            }
+            process.close();
+            Files.delete(inTheWay);
+            cluster.restart(node);
+        } else {
+            boolean waited =
+                    cluster.await(PATIENCE, () -> process.output().indexOf("This node waits for", printedBefore) >= 0);
+            Files.delete(inTheWay);
+            if (!waited
+                    || !cluster.await(
+                            PATIENCE, () -> process.output().indexOf("has been written", printedBefore) >= 0)) {
+                violated.accept("F11 a node with a log in memory waits for its metadata", process.output());
+            }
+            cluster.runsAgain(node);
         }
-        process.close();
-        Files.delete(inTheWay);
-        cluster.restart(node);
         return FaultyNetwork.name(node);
     }
 }

@@ -153,7 +153,7 @@ final class FaultyCluster implements AutoCloseable {
         processes.get(node).terminate();
     }
 
-    /** It can't write its metadata any more, and is to end by that; tells what is in the way. */
+    /** It can't write its metadata any more, and counts as down. Returns what is in the way. */
     Path blockMetadata(int node) throws IOException {
         ends(node);
         return Files.createDirectory(data(node).resolve("raft-metadata.new"));
@@ -166,6 +166,10 @@ final class FaultyCluster implements AutoCloseable {
 
     void restart(int node) throws IOException {
         processes.set(node, launch(node));
+        runsAgain(node);
+    }
+
+    void runsAgain(int node) {
         down.remove(node);
     }
 
