@@ -45,6 +45,7 @@ public abstract sealed class GrpcConnection extends Http2ConnectionHandler permi
     GrpcConnection(Http2Setup.Codec codec) {
         super(codec.decoder(), codec.encoder(), codec.settings());
         this.limits = codec.limits();
+        setDiscardAfterReads(1); // otherwise a busy connection keeps the bytes of 16 reads in one growing buffer
     }
 
     /** Call it in the constructor, because Netty's builder demands a listener. */
