@@ -222,7 +222,7 @@ class AmnesiaModelTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void whereTheConfigurationBeforeTheLastCountsTooAChangeOfOneVoterKeepsThePromises() {
         Exploration.Result result = Exploration.of(
                 new Model(ONE_IS_REMOVED, Set.of(), Set.of(Variation.PREVIOUS_CONFIGURATION_COUNTS)), STATES);

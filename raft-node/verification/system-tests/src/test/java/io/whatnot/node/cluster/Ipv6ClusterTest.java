@@ -41,7 +41,7 @@ final class Ipv6ClusterTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void threeNodesAtIpv6AddressesGoOnWithoutTheirLeaderAndTakeItBackBySnapshot() throws Exception {
         try (ProcessCluster cluster =
                 ProcessCluster.startAt(LOOPBACK, folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100")) {

@@ -268,7 +268,7 @@ final class NodeStartTest {
 
     /** Both nodes are needed for a write, and each end of each connection shows the certificate. */
     @ParameterizedTest
-    @Tag("slow")
+    @Tag("thorough")
     @Timeout(330)
     @CsvSource({"rsa.pem, rsa-pkcs1.key", "ec.pem, ec-parameters.key", "ed25519.pem, ed25519.key"})
     void nodesAndClientsWorkWithTheKeysThatOpensslWrites(String certificateName, String keyName) throws Exception {

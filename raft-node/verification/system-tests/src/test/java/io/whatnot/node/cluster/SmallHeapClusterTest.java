@@ -40,7 +40,7 @@ final class SmallHeapClusterTest {
     private Path folder;
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void nodesWithoutMemoryForMoreRefuseValuesAndGoOnServing() throws Exception {
         // G1, as a JVM takes it by itself on a machine of usual size.
         List<String> flags = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmx300m");

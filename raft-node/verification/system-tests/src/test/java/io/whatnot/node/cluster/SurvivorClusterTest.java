@@ -64,14 +64,14 @@ final class SurvivorClusterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"rocksdb, false", "memory, true"})
+    @CsvSource({"rocksdb, true", "rocksdb, false", "memory, true"})
     @Tag("thorough")
     void theServiceComesBackInTheOtherCombinations(String log, boolean stopped) throws Exception {
         oneCommandBringsTheServiceBackWithDataUsersAndHigherTokens(log, stopped);
     }
 
     @ParameterizedTest
-    @CsvSource({"rocksdb, true", "memory, false"})
+    @CsvSource("memory, false")
     void oneCommandBringsTheServiceBackWithDataUsersAndHigherTokens(String log, boolean stopped) throws Exception {
         boolean onDisk = log.equals("rocksdb");
         startWithAccessControl(onDisk);

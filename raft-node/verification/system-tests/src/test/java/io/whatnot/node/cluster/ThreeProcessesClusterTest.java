@@ -91,7 +91,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void tensOfThousandsOfRequestsOfANewClientAllSucceedThoughTheLeaderIsKilled() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();
@@ -111,7 +111,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void aFollowerThatWasPausedHoldsUpNobodyAndCatchesUp() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();
