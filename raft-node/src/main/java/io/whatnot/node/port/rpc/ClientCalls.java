@@ -36,6 +36,9 @@ record ClientCalls(
     private static final Set<String> METHODS =
             Set.of(Methods.CONTROL, Methods.WATCH, Methods.STATUS, Methods.LOGIN, Methods.FOUND);
 
+    /** Leaves room for the fields of later versions. */
+    private static final int EMPTY_REQUEST_BYTES_MAX = 1 << 10;
+
     @Override
     public ServerCall.Listener begin(ServerCall call, String path, Http2Headers headers) throws StatusException {
         if (!METHODS.contains(path)) {
@@ -69,9 +72,15 @@ record ClientCalls(
                         V1.WatchFrame.getDefaultInstance(),
                         (FrameStream<V1.WatchReply> replies) -> engine.watch(replies, peer));
             case Methods.LOGIN -> logins.begin(call, address);
-            case Methods.STATUS -> new UnaryRequest(call, _ -> status.answer(call::reply));
-            default -> new UnaryRequest(call, _ -> founding.answer(peer, address, call::reply, call::end));
+            case Methods.STATUS -> withEmptyRequest(call, _ -> status.answer(call::reply));
+            default -> withEmptyRequest(call, _ -> founding.answer(peer, address, call::reply, call::end));
         };
+    }
+
+    /** A call keeps its request until the client ends its side, so large ones could fill the heap. */
+    private static ServerCall.Listener withEmptyRequest(ServerCall call, UnaryRequest.Handler handler) {
+        call.limitMessages(EMPTY_REQUEST_BYTES_MAX);
+        return new UnaryRequest(call, handler);
     }
 
     private <Q extends Message, P extends Message> ServerCall.Listener stream(

@@ -538,6 +538,20 @@ final class ClientServerTest {
     }
 
     @Test
+    void aLargeRequestForTheStatusIsRefused() throws Exception {
+        V1.StatusRequest large = V1.StatusRequest.parseFrom(V1.LoginRequest.newBuilder()
+                .setUser("x".repeat(8 << 10))
+                .build()
+                .toByteString());
+        for (String compression : List.of("identity", "gzip")) {
+            assertThatThrownBy(() -> WhatnotGrpc.newBlockingStub(channel())
+                            .withCompression(compression)
+                            .status(large))
+                    .hasMessageContaining("RESOURCE_EXHAUSTED");
+        }
+    }
+
+    @Test
     void aHugeLoginEndsBeforeItIsChecked() throws Exception {
         V1.LoginRequest huge =
                 V1.LoginRequest.newBuilder().setUser("x".repeat(1 << 20)).build();
