@@ -39,12 +39,12 @@ open module io.whatnot.all {
     exports io.whatnot.spring;
     exports io.whatnot.testing;
 
-    uses io.whatnot.client.internal.lease.OrmSessions;
+    uses io.whatnot.client.internal.lease.transaction.OrmSessions;
     uses io.whatnot.core.embedded.NodeStarter;
     uses io.whatnot.core.model.Tracing;
     uses io.whatnot.node.port.EtcdApi;
 
-    provides io.whatnot.client.internal.lease.OrmSessions with io.whatnot.hibernate.internal.stale.BoundSessions;
+    provides io.whatnot.client.internal.lease.transaction.OrmSessions with io.whatnot.hibernate.internal.stale.BoundSessions;
     provides io.whatnot.core.embedded.NodeStarter with io.whatnot.node.ApplicationNodes;
     provides io.whatnot.core.model.Tracing with io.whatnot.opentelemetry.OpenTelemetryTracing;
     provides org.hibernate.integrator.spi.Integrator with io.whatnot.hibernate.internal.WhatnotBootstrap;

@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What users get to see, what the SDK may know, and where time, chance and threads come from. */
@@ -175,6 +176,26 @@ final class ArchitectureTest {
                 .resideInAPackage(own)
                 .should()
                 .dependOnClassesThat(resideInAPackage(INSIDE + ".coherence..").and(not(resideInAPackage(own))))
+                .check(SDK);
+    }
+
+    /** Ordinary leases know none of the other parts, and cached leases and transactions don't know each other. */
+    @ParameterizedTest
+    @CsvSource({
+        "lease, lease",
+        "lease.cached, lease lease.cached",
+        "lease.transaction, lease lease.transaction",
+        "lease.request, lease lease.transaction lease.request",
+        "lease.jdk, lease lease.transaction lease.request lease.jdk"
+    })
+    void eachPartOfTheLeasesUsesOnlyThoseBelowIt(String part, String allowed) {
+        String[] packages =
+                Stream.of(allowed.split(" ")).map(each -> INSIDE + "." + each).toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAPackage(INSIDE + "." + part)
+                .should()
+                .dependOnClassesThat(resideInAPackage(INSIDE + ".lease..").and(not(resideInAnyPackage(packages))))
                 .check(SDK);
     }
 

@@ -23,9 +23,12 @@ import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.connection.StatusReader;
 import io.whatnot.client.internal.connection.WaitsReader;
 import io.whatnot.client.internal.embedded.OwnNode;
-import io.whatnot.client.internal.lease.Holdings;
 import io.whatnot.client.internal.lease.LeaseKeeper;
-import io.whatnot.client.internal.lease.LeaseSource;
+import io.whatnot.client.internal.lease.OwnerState;
+import io.whatnot.client.internal.lease.cached.CachedLeases;
+import io.whatnot.client.internal.lease.jdk.Holdings;
+import io.whatnot.client.internal.lease.transaction.LeaseSource;
+import io.whatnot.client.internal.lease.transaction.ThreadLeases;
 import io.whatnot.client.internal.recipe.RecipeContext;
 import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.client.internal.session.Requests;
@@ -130,9 +133,10 @@ public final class ClientManager implements NamespaceManager {
         this.threads = threads;
         this.recipes = new RecipeContext(context, threads, wallClock);
         this.view = new ClusterView(context, begin);
-        this.leases = new LeaseKeeper(context, wire, view, wallClock);
+        OwnerState.All owners = new OwnerState.All();
+        this.leases = new LeaseKeeper(context, wire, view, wallClock, owners, new CachedLeases(context, owners));
         this.keeper = leases.sessions();
-        this.requests = new Requests(keeper, leases.uses(), view);
+        this.requests = new Requests(keeper, leases.cache().uses(), view);
         this.watches = new WatchStream(
                 context, wire, view, listeners, Runtime.getRuntime().maxMemory() / 32, requests::newestSeen);
         this.caches = new CacheClient(leases, requests, view);
@@ -275,7 +279,7 @@ public final class ClientManager implements NamespaceManager {
     @Override
     public void close() {
         Finishing bodies = context.bodies().close();
-        leases.forgetThoseOfThisThread();
+        ThreadLeases.forget(leases);
         try {
             if (!bodies.ended().isDone()) {
                 bodies.ended().get(bodies.atMost().toNanos(), TimeUnit.NANOSECONDS);
@@ -321,6 +325,20 @@ public final class ClientManager implements NamespaceManager {
             if (interrupted || lostOwnLease) {
                 Thread.currentThread().interrupt();
             }
+        }
+    }
+
+    /** The JVM exits. Waits briefly for the releases that are under way, and makes the application wait for all later ones. */
+    void deliverReleases() {
+        CompletableFuture<Void> confirmed = new CompletableFuture<>();
+        lock.run(() -> keeper.stopAsyncReleases(() -> lock.later(() -> confirmed.complete(null))));
+        try {
+            confirmed.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException | ExecutionException e) {
+            log.warn(
+                    "the cluster has not confirmed the release of a closed lease; it ends with its session at the latest");
         }
     }
 

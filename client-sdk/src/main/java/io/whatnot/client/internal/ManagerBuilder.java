@@ -12,6 +12,7 @@ import io.whatnot.client.internal.base.ClassPath;
 import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.client.internal.base.Durations;
 import io.whatnot.client.internal.base.IdleLimits;
+import io.whatnot.client.internal.base.ShutdownHook;
 import io.whatnot.client.internal.callback.CallbackExecutor;
 import io.whatnot.client.internal.callback.CallbackPools;
 import io.whatnot.client.internal.callback.PlatformRelay;
@@ -46,6 +47,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -488,7 +490,10 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             local.loggers = options.loggers();
             return local.withEngine();
         });
-        return new ClientManager(
+        AtomicReference<ClientManager> built = new AtomicReference<>();
+        ShutdownHook exit = new ShutdownHook(daemonFactory("whatnot-exit-")
+                .newThread(() -> Objects.requireNonNull(built.get()).deliverReleases()));
+        ClientManager manager = new ClientManager(
                 options,
                 wire,
                 scheduler,
@@ -501,12 +506,18 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 onNamespace,
                 own,
                 () -> {
+                    exit.remove();
                     own.close();
                     wire.close();
                     release.run();
                     callbacks.close();
                     relay.close();
                 });
+        built.set(manager);
+        if (!exit.add()) {
+            manager.deliverReleases();
+        }
+        return manager;
     }
 
     /** Starts a thread per task. */

@@ -73,7 +73,10 @@ public final class FeatureLevel {
      */
     public static final int FIFTEENTH = 15;
 
-    /** {@link ClusterCommand.ResolveWaits} names the waits that its overtakers rely on, and a lease can have 256 targets. */
+    /**
+     * {@link ClusterCommand.ResolveWaits} names the waits that its overtakers rely on, and a lease can have 256 targets. Clients need
+     * not wait for releases: {@link ReleaseMode}, {@link Request#after}.
+     */
     public static final int SIXTEENTH = 16;
 
     /** The newest level of the release before this version. Leaders raise their clusters to it. */
@@ -112,8 +115,7 @@ public final class FeatureLevel {
     }
 
     /** The refusal for a command that needs a higher level than the cluster has. It includes the remedy. */
-    public static Result.Refused refusal(Command command, int level) {
-        int needed = command.minLevel();
+    public static Result.Refused refusal(Command command, int needed, int level) {
         return new Result.Refused(
                 ErrorCode.UNSUPPORTED,
                 command.getClass().getSimpleName() + " with these options needs feature level " + needed

@@ -48,6 +48,7 @@ public sealed interface LeaseCommand extends Command {
      * @param cached whether the client wants to keep the lease between uses; {@link Result.Granted#caching} has the answer
      * @param copyOf the sequence of a cached SHARED lease on the same targets, whose token the new lease gets at once; 0
      *     for none
+     * @param asyncRelease whether the client does not want to wait for the release; {@link Result.Granted#release} has the answer
      */
     record Acquire(
             String namespace,
@@ -56,7 +57,8 @@ public sealed interface LeaseCommand extends Command {
             long waitMillis,
             String label,
             boolean cached,
-            long copyOf)
+            long copyOf,
+            boolean asyncRelease)
             implements LeaseCommand {
         public Acquire {
             Rules.namespace(namespace);
@@ -82,9 +84,33 @@ public sealed interface LeaseCommand extends Command {
             }
         }
 
+        /** A request for a lease whose client waits for the release. */
+        public Acquire(
+                String namespace,
+                List<Target> targets,
+                long ttlMillis,
+                long waitMillis,
+                String label,
+                boolean cached,
+                long copyOf) {
+            this(namespace, targets, ttlMillis, waitMillis, label, cached, copyOf, false);
+        }
+
         /** A request for an ordinary lease. */
         public Acquire(String namespace, List<Target> targets, long ttlMillis, long waitMillis, String label) {
             this(namespace, targets, ttlMillis, waitMillis, label, false, 0);
+        }
+
+        /** The same request with another wait. */
+        public Acquire waiting(long millis) {
+            return millis == waitMillis
+                    ? this
+                    : new Acquire(namespace, targets, ttlMillis, millis, label, cached, copyOf, asyncRelease);
+        }
+
+        /** The same request for a client that waits for the release. */
+        public Acquire withSyncRelease() {
+            return new Acquire(namespace, targets, ttlMillis, waitMillis, label, cached, copyOf);
         }
 
         /** The audit log has this text. It names the caching only if the request asks for any. */
@@ -132,7 +158,7 @@ public sealed interface LeaseCommand extends Command {
 
         @Override
         public int minLevel() {
-            if (targets.size() > NARROW_TARGETS_MAX) {
+            if (asyncRelease || targets.size() > NARROW_TARGETS_MAX) {
                 return FeatureLevel.SIXTEENTH;
             }
             if (cached || copyOf != 0) {
@@ -165,7 +191,7 @@ public sealed interface LeaseCommand extends Command {
 
     /**
      * Turns a cached lease into an ordinary lease of the request's owner, with the same id and token. A request without an
-     * owner leaves the owner as it is. Fails with LEASE_LOST if the lease has ended.
+     * owner leaves the owner as it is. It also makes the lease {@link ReleaseMode#SYNC}. Fails with LEASE_LOST if the lease has ended.
      *
      * @param lease the sequence of the lease
      */

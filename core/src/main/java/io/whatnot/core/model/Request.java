@@ -14,9 +14,19 @@ import java.util.List;
  * @param ended the leases and waits whose end the client acknowledges; the cluster discards their records
  * @param owner the owner within the session; empty if the request is its own owner
  * @param command what to do
+ * @param after the sequence of an earlier request that must take effect first; 0 for none
+ * @param deferredMillis the cluster time of its first attempt, if the leader repeats a deferred request; otherwise 0
  */
 @Internal
-public record Request(long session, long sequence, long mark, List<Long> ended, String owner, Command command) {
+public record Request(
+        long session,
+        long sequence,
+        long mark,
+        List<Long> ended,
+        String owner,
+        Command command,
+        long after,
+        long deferredMillis) {
     /** The longest owner label, in characters. */
     public static final int OWNER_MAX = 128;
     /** The maximum number of ended leases and waits that one request may acknowledge. */
@@ -26,6 +36,12 @@ public record Request(long session, long sequence, long mark, List<Long> ended, 
         Rules.notNegative("session", session);
         Rules.notNegative("sequence", sequence);
         Rules.notNegative("mark", mark);
+        Rules.notNegative("after", after);
+        Rules.notNegative("deferred_at", deferredMillis);
+        if (after != 0 && after >= sequence) {
+            throw new IllegalArgumentException("request " + sequence + " must take effect after request " + after
+                    + ", but can follow only an earlier one");
+        }
         Rules.text("owner", owner, OWNER_MAX);
         Rules.between("number of acknowledged ends", ended.size(), 0, ENDED_MAX);
         ended = ended.isEmpty() ? List.of() : List.copyOf(ended);
@@ -51,5 +67,26 @@ public record Request(long session, long sequence, long mark, List<Long> ended, 
         } else if (command instanceof LeaseCommand.Release release) {
             Rules.askedBefore("release", release.lease(), sequence);
         }
+    }
+
+    /** A request that follows no other, and was not deferred. */
+    public Request(long session, long sequence, long mark, List<Long> ended, String owner, Command command) {
+        this(session, sequence, mark, ended, owner, command, 0, 0);
+    }
+
+    /** The lowest feature level that knows its fields, apart from the command. */
+    public int ownLevel() {
+        return after == 0 && deferredMillis == 0 ? FeatureLevel.FIRST : FeatureLevel.SIXTEENTH;
+    }
+
+    /** The lowest feature level that allows it. */
+    public int minLevel() {
+        return Math.max(ownLevel(), command.minLevel());
+    }
+
+    /** The request to repeat after a deferral at this cluster time. It keeps the time of the first deferral. */
+    public Request deferredAt(long timeMillis) {
+        long firstMillis = deferredMillis == 0 ? timeMillis : Math.min(deferredMillis, timeMillis);
+        return new Request(session, sequence, mark, ended, owner, command, after, firstMillis);
     }
 }

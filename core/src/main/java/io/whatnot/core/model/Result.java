@@ -209,13 +209,21 @@ public sealed interface Result {
      * @param deadlineMillis the deadline, in cluster time; 0 if the lease ends with its session
      * @param pool for a claim, the pool that serves it; otherwise null
      * @param caching whether the client may keep the lease between uses
+     * @param release whether the client may report the lease as closed before its release is answered
      */
     record Granted(
             LeaseId id,
             Token token,
             long deadlineMillis,
             @Nullable AbsolutePath pool,
-            Caching caching) implements Result {
+            Caching caching,
+            ReleaseMode release)
+            implements Result {
+        /** Creates the result for a lease whose client waits for the release. */
+        public Granted(LeaseId id, Token token, long deadlineMillis, @Nullable AbsolutePath pool, Caching caching) {
+            this(id, token, deadlineMillis, pool, caching, ReleaseMode.SYNC);
+        }
+
         /** Creates the result for a lock or claim that is not cached. */
         public Granted(LeaseId id, Token token, long deadlineMillis, @Nullable AbsolutePath pool) {
             this(id, token, deadlineMillis, pool, Caching.NONE);

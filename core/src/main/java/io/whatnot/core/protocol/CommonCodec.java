@@ -8,6 +8,7 @@ import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.PruneView;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Secret;
@@ -88,6 +89,26 @@ public final class CommonCodec {
             case CACHING_CACHED -> Caching.CACHED;
             case CACHING_RECALLED -> Caching.RECALLED;
             case UNRECOGNIZED -> throw new UnsupportedException("unknown caching; there are NONE, CACHED and RECALLED");
+        };
+    }
+
+    /** The message of a lease's release mode. */
+    public static V1.ReleaseMode encode(ReleaseMode release) {
+        return switch (release) {
+            case SYNC -> V1.ReleaseMode.RELEASE_MODE_SYNC;
+            case ASYNC -> V1.ReleaseMode.RELEASE_MODE_ASYNC;
+            case RECALLED -> V1.ReleaseMode.RELEASE_MODE_RECALLED;
+        };
+    }
+
+    /** The release mode in a message. */
+    public static ReleaseMode decode(V1.ReleaseMode release) {
+        return switch (release) {
+            case RELEASE_MODE_SYNC -> ReleaseMode.SYNC;
+            case RELEASE_MODE_ASYNC -> ReleaseMode.ASYNC;
+            case RELEASE_MODE_RECALLED -> ReleaseMode.RECALLED;
+            case UNRECOGNIZED ->
+                throw new UnsupportedException("unknown release mode; there are SYNC, ASYNC and RECALLED");
         };
     }
 

@@ -34,7 +34,9 @@ public final class RequestCodec {
                 .setSession(request.session())
                 .setSequence(request.sequence())
                 .setMark(request.mark())
-                .setOwner(request.owner());
+                .setOwner(request.owner())
+                .setAfter(request.after())
+                .setDeferredAt(request.deferredMillis());
         request.ended().forEach(message::addEnded); // addAllEnded is slow even for an empty list
         Command command = request.command();
         switch (command) {
@@ -62,7 +64,8 @@ public final class RequestCodec {
                         .setWait(acquire.waitMillis())
                         .setLabel(acquire.label())
                         .setCached(acquire.cached())
-                        .setCopyOf(acquire.copyOf());
+                        .setCopyOf(acquire.copyOf())
+                        .setAsyncRelease(acquire.asyncRelease());
                 acquire.targets().forEach(target -> body.addTargets(CommonCodec.encode(target)));
                 message.setAcquire(body);
             }
@@ -298,7 +301,9 @@ public final class RequestCodec {
                 message.getMark(),
                 message.getEndedList(),
                 message.getOwner(),
-                command(message));
+                command(message),
+                message.getAfter(),
+                message.getDeferredAt());
     }
 
     private static Command command(V1.Request message) {
@@ -359,7 +364,8 @@ public final class RequestCodec {
                         acquire.getWait(),
                         acquire.getLabel(),
                         acquire.getCached(),
-                        acquire.getCopyOf());
+                        acquire.getCopyOf(),
+                        acquire.getAsyncRelease());
             }
             case RENEW -> {
                 V1.Renew renew = known(message.getRenew());

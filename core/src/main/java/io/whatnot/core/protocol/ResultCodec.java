@@ -33,6 +33,7 @@ public final class ResultCodec {
                         .setToken(granted.token().value())
                         .setDeadline(granted.deadlineMillis())
                         .setCaching(CommonCodec.encode(granted.caching()))
+                        .setRelease(CommonCodec.encode(granted.release()))
                         .setPool(pool == null ? "" : pool.toString()));
             }
             case Result.Queued queued -> {
@@ -317,7 +318,8 @@ public final class ResultCodec {
                         new Token(granted.getToken()),
                         granted.getDeadline(),
                         granted.getPool().isEmpty() ? null : AbsolutePath.parse(granted.getPool()),
-                        CommonCodec.decode(granted.getCaching()));
+                        CommonCodec.decode(granted.getCaching()),
+                        CommonCodec.decode(granted.getRelease()));
             }
             case QUEUED -> {
                 V1.Queued queued = message.getQueued();

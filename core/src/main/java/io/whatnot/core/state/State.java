@@ -5,6 +5,7 @@ import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
@@ -284,12 +285,20 @@ public final class State {
      * claims.
      */
     public @Nullable Refused refuseAbove(Command command) {
-        int needed = command.minLevel();
+        return refuseAbove(command, command.minLevel());
+    }
+
+    /** The same for a request, whose own fields may need a higher level than its command. */
+    public @Nullable Refused refuseAbove(Request request) {
+        return refuseAbove(request.command(), request.minLevel());
+    }
+
+    private @Nullable Refused refuseAbove(Command command, int needed) {
         if (needed <= level()) {
             return null;
         }
         boolean isForNow = isRecovering() && !isFounded() && needed >= FeatureLevel.SEMAPHORE_POOLS;
-        return isForNow ? recoveringRefusal() : FeatureLevel.refusal(command, level());
+        return isForNow ? recoveringRefusal() : FeatureLevel.refusal(command, needed, level());
     }
 
     /** Whether the feature level was set, by the leader at bootstrap or by an operator. */

@@ -92,6 +92,11 @@ public abstract class PendingCall {
         return state == State.DONE;
     }
 
+    /** Whether an attempt is on the current connection, and has no answer yet. */
+    public final boolean isUnderWay() {
+        return state == State.UNDER_WAY;
+    }
+
     public final boolean isGivenUp() {
         return givenUp;
     }

@@ -5,6 +5,7 @@ import io.whatnot.core.model.Query;
 import io.whatnot.core.protocol.QueryCodec;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** A query. It needs no session, and may be sent any number of times. */
@@ -12,6 +13,7 @@ public final class ReadCall extends PendingCall {
     private final Query query;
     private final V1.Read read;
     private final LongSupplier newestSeen;
+    private BooleanSupplier isReady = () -> true;
 
     /**
      * Prepares a query.
@@ -33,6 +35,16 @@ public final class ReadCall extends PendingCall {
         this.query = query;
         this.read = message.build();
         this.newestSeen = newestSeen;
+    }
+
+    /** Holds the query back until a condition is true. It is checked after each frame. */
+    public void sendOnlyWhen(BooleanSupplier condition) {
+        isReady = condition;
+    }
+
+    @Override
+    protected Readiness readiness() {
+        return isReady.getAsBoolean() ? Readiness.READY : Readiness.NOT_YET;
     }
 
     @Override

@@ -83,6 +83,8 @@ public final class RequestSender {
     /** The most targets that the cluster allows a session. */
     private int ownedMax = IdleLimits.SESSION_TARGETS_MAX;
 
+    private int featureLevel;
+
     /** As the last frame has reported it, and when that came. */
     private long recoveryLeftMillis;
 
@@ -267,6 +269,7 @@ public final class RequestSender {
                 context.start().recovers(recoveryLeftMillis);
             }
             ownedMax = frame.getOwnedMax() == 0 ? IdleLimits.SESSION_TARGETS_MAX : frame.getOwnedMax();
+            featureLevel = frame.getFeatureLevel();
             listener.epochSeen(epoch);
             for (V1.Answer answer : frame.getAnswersList()) {
                 PendingCall call = from.remove(answer.getId());
@@ -487,6 +490,11 @@ public final class RequestSender {
     /** The cluster's setting {@code ownedMax}, as the connected node has last reported it. */
     public int ownedMax() {
         return ownedMax;
+    }
+
+    /** The cluster's feature level, as the connected node has last reported it; 0 if that node is of release 0.7. */
+    public int featureLevel() {
+        return featureLevel;
     }
 
     boolean isClosed() {

@@ -2,6 +2,7 @@ package io.whatnot.client.internal.embedded;
 
 import io.whatnot.client.Peers;
 import io.whatnot.client.Tls;
+import io.whatnot.client.internal.base.ShutdownHook;
 import io.whatnot.client.internal.peers.JdbcContext;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.client.internal.peers.JdbcPeers;
@@ -104,6 +105,7 @@ public final class OwnNode implements AutoCloseable {
         failed.thenRunAsync(this::close, task -> threads.apply(task).start());
         if (node instanceof ElasticNode elastic) {
             ShutdownHook hook = new ShutdownHook(threads.apply(() -> leave(elastic)));
+            hook.add();
             closed.whenComplete((done, failure) -> hook.remove()); // until then, the JVM must wait for the leaving
         }
     }

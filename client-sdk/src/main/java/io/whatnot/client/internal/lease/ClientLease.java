@@ -4,6 +4,7 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
+import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.callback.ClientFuture;
 import io.whatnot.client.internal.connection.CallHandler;
@@ -18,6 +19,7 @@ import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
@@ -33,10 +35,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code isHeld} never returns true after it has returned false. The client gives up the lease at that moment, even
  * if a delayed answer would have proven that it was still held.
+ *
+ * <p>If the cluster has granted it as {@link ReleaseMode#ASYNC}, {@code close} only sends the release. Before the cluster refuses a
+ * request because of such a lease, it recalls the lease. If the lease is still open, the client adopts it, and {@code close} waits.
  */
-sealed class ClientLease extends HeldLease permits ClientClaim {
+public sealed class ClientLease extends HeldLease permits ClientClaim {
     /** Hears what becomes of a lease, under the client lock. */
-    interface Observer {
+    public interface Observer {
         /** Another owner needs the cached lease. May be called more than once. */
         default void recalled() {}
 
@@ -70,6 +75,11 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     /** Why it was lost; UNPROVEN if it was not. */
     private volatile LossReason reason = LossReason.UNPROVEN;
 
+    /** Whether the cluster would still recall it before a refusal. */
+    private boolean mayReleaseAsync;
+
+    private volatile boolean isReleasedAsync;
+
     /** Runs when a lease with a ttl may have run out. */
     private final RestartableTimer expiry;
 
@@ -88,6 +98,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
         this.acquire = acquire;
         this.owner = granted.caching() == Caching.NONE ? owner : LeaseCommand.ownerOfCached(granted.id());
         this.granted = granted;
+        this.mayReleaseAsync = granted.release() == ReleaseMode.ASYNC;
         this.deadline =
                 granted.deadlineMillis() == 0 ? Deadline.NONE : new Deadline(granted.deadlineMillis(), session.epoch());
         this.expiry = context.timer(this::watchTtl);
@@ -98,25 +109,25 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
         return granted.id();
     }
 
-    long sequence() {
+    public long sequence() {
         return id().sequence();
     }
 
     /** Returns a new object that equals the id. */
-    LeaseId newId() {
+    public LeaseId newId() {
         return new LeaseId(id().session(), sequence());
     }
 
     @Override
-    String namespace() {
+    public String namespace() {
         return acquire.namespace();
     }
 
-    Caching grantedAs() {
+    public Caching grantedAs() {
         return granted.caching();
     }
 
-    void tell(Observer next) {
+    public void tell(Observer next) {
         observer = next;
     }
 
@@ -137,7 +148,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     // ---- whether it is held
 
     @Override
-    long provenNanos() {
+    public long provenNanos() {
         long left = nanosToDeadline();
         // Without the lock, this thread may have paused after reading a deadline that others have moved since.
         return left > 0 ? left : context.lock().get(this::nanosToDeadline);
@@ -150,7 +161,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     }
 
     @Override
-    long leftNanos() {
+    public long leftNanos() {
         if (state != State.HELD) {
             return 0;
         }
@@ -163,7 +174,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     }
 
     @Override
-    LossReason reason() {
+    public LossReason reason() {
         return reason;
     }
 
@@ -202,7 +213,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     private void lose(LossReason why) {
         if (state == State.HELD) {
             becomeLost(why);
-            sendRelease(() -> {});
+            sendRelease(false, () -> {});
         }
     }
 
@@ -250,7 +261,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     }
 
     @Override
-    CompletableFuture<Void> sendRenew() {
+    public CompletableFuture<Void> sendRenew() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         context.lock().run(() -> {
             if (!isHeld()) {
@@ -289,21 +300,21 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     // ---- for cached leases; all require the client lock
 
     /** Makes it an ordinary lease of another owner, or of its own if the label is empty. */
-    void handTo(String label, Runnable answered) {
+    public void handTo(String label, Runnable answered) {
         owner = label.isEmpty() ? owner : label;
         LeaseCommand.Adopt adopt = new LeaseCommand.Adopt(sequence());
         keeper.sessions().sendIn(session, label, adopt, Deadlines.NONE, CallHandler.whenDone(answered));
     }
 
     /** Asks for a copy of this shared lease. */
-    void copyFor(String label, LeaseTicket.Receiver receiver) {
+    public void copyFor(String label, LeaseTicket.Receiver receiver) {
         LeaseCommand.Acquire copy =
                 new LeaseCommand.Acquire(namespace(), targets(), 0, 0, acquire.label(), false, sequence());
         new LeaseTicket(keeper, copy, context.requestMillis(), label, receiver).askIn(session);
     }
 
     /** Describes a use for a request that waits inside the client. The client does not know the cluster time of its beginning. */
-    Blocker asBlocker(String user) {
+    public Blocker asBlocker(String user) {
         Actor holder = new Actor(context.options().name(), id().session());
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, provenNanos()));
         return new Blocker(id(), false, targets().get(0), holder, user, acquire.label(), 0, leftMillis, Caching.CACHED);
@@ -311,20 +322,37 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
 
     // ---- releasing
 
+    /** The cluster asks whether this lease is still open. It may ask more than once. Requires the client lock. */
+    void confirm() {
+        keepReleaseSync();
+        if (state == State.HELD) {
+            handTo(Owners.FRESH, () -> {});
+        }
+    }
+
+    /** Makes {@code close} wait for the release. Requires the client lock. */
+    void keepReleaseSync() {
+        mayReleaseAsync = false;
+    }
+
     @Override
-    CompletableFuture<Void> release() {
+    public CompletableFuture<Void> release() {
         context.lock().run(() -> {
             if (state == State.HELD) {
                 become(State.RELEASED);
-                sendRelease(() -> context.lock().later(() -> released.complete(null)));
+                // While its owner waits, another request could be refused as a deadlock through this lease, without a
+                // recall.
+                boolean isAsync = mayReleaseAsync && !keeper.owners().isAsking(owner);
+                isReleasedAsync = sendRelease(isAsync, () -> context.lock().later(() -> released.complete(null)));
                 observer.ended(null);
             }
         });
         return released;
     }
 
-    private void sendRelease(Runnable done) {
-        keeper.sessions().sendRelease(session, owner, sequence(), () -> {
+    /** Returns whether the application need not wait for it. */
+    private boolean sendRelease(boolean mayBeAsync, Runnable done) {
+        return keeper.sessions().sendRelease(session, owner, sequence(), mayBeAsync, () -> {
             session.buried(sequence());
             keeper.capacity().free(targets().size());
             done.run();
@@ -332,9 +360,13 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     }
 
     @Override
-    void releaseAndWait() {
-        long left = state == State.HELD ? Math.max(0, provenNanos()) : 0;
-        await(release(), left);
+    boolean hasEnded() {
+        return state != State.HELD;
+    }
+
+    @Override
+    boolean isReleasedAsync() {
+        return isReleasedAsync;
     }
 
     @Override

@@ -9,9 +9,9 @@ import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.client.internal.session.SessionListener;
-import io.whatnot.client.internal.session.Uses;
 import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
@@ -22,7 +22,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The leases of the client's current session, and its requests for leases. Guarded by the client lock. */
@@ -30,8 +29,8 @@ public final class LeaseKeeper {
     private final Logger log;
     private final ClientContext context;
     private final SessionKeeper sessions;
-    private final CachedLeases cached;
-    private final Uses uses;
+    private final OwnerState.All owners;
+    private final LeaseCache cache;
     private final SessionCapacity capacity;
     private final PendingCancels cancels = new PendingCancels();
 
@@ -41,13 +40,19 @@ public final class LeaseKeeper {
     /** The leases that a loss of the cluster's memory has cost, until the application is told. */
     private final List<LeaseContext> forgotten = new ArrayList<>();
 
-    public LeaseKeeper(ClientContext context, Wire wire, ClusterView view, InstantSource wallClock) {
+    public LeaseKeeper(
+            ClientContext context,
+            Wire wire,
+            ClusterView view,
+            InstantSource wallClock,
+            OwnerState.All owners,
+            LeaseCache cache) {
         this.log = context.logger(LeaseKeeper.class);
         this.context = context;
         this.sessions = new SessionKeeper(context, wire, view, wallClock, new SessionEvents());
-        this.cached = new CachedLeases(context);
-        this.uses = new CachedLeaseGuard(cached);
-        this.capacity = new SessionCapacity(sessions, cached);
+        this.owners = owners;
+        this.cache = cache;
+        this.capacity = new SessionCapacity(sessions, owners, cache.uses());
     }
 
     public ClientContext context() {
@@ -59,18 +64,12 @@ public final class LeaseKeeper {
         return sessions;
     }
 
-    /** Returns what commands must know of cached leases. */
-    public Uses uses() {
-        return uses;
+    public LeaseCache cache() {
+        return cache;
     }
 
-    /** What keeps the client from keeping any cached lease until somebody acts, with the remedy; otherwise null. */
-    public @Nullable String whyNoLeaseIsKept() {
-        return cached.whyNoneIsKept();
-    }
-
-    CachedLeases cached() {
-        return cached;
+    OwnerState.All owners() {
+        return owners;
     }
 
     /** What the application has got for the leases. It knows nothing of idle cached ones. */
@@ -94,11 +93,6 @@ public final class LeaseKeeper {
 
     void remove(ClientLease lease) {
         leases.remove(lease.sequence(), lease);
-    }
-
-    /** The thread closes the client, so its later transactions don't rely on the leases that it has left open. */
-    public void forgetThoseOfThisThread() {
-        ThreadLeases.forget(this);
     }
 
     SessionCapacity capacity() {
@@ -126,10 +120,12 @@ public final class LeaseKeeper {
                 if (lease != null) {
                     lease.ended(Errors.reason(refused));
                 }
-            } else if (result instanceof Result.Granted granted && granted.caching() == Caching.RECALLED) {
+            } else if (result instanceof Result.Granted granted) {
                 ClientLease lease = leases.get(sequence);
-                if (lease != null) {
+                if (lease != null && granted.caching() == Caching.RECALLED) {
                     lease.observer().recalled();
+                } else if (lease != null && granted.release() == ReleaseMode.RECALLED) {
+                    lease.confirm();
                 }
             }
         }
@@ -141,7 +137,8 @@ public final class LeaseKeeper {
 
         @Override
         public void reclaiming() {
-            cached.giveUpCaching();
+            leases.values().forEach(ClientLease::keepReleaseSync); // as a lease is that the cluster grants again
+            cache.giveUpCaching();
         }
 
         @Override
@@ -197,7 +194,7 @@ public final class LeaseKeeper {
             tickets.clear();
             List.copyOf(leases.values()).forEach(lease -> lease.ended(reason));
             asked.forEach(ticket -> ticket.sessionEnded(code, why));
-            cached.idle.reset();
+            cache.sessionEnded();
         }
     }
 }

@@ -15,6 +15,7 @@ import io.whatnot.client.internal.session.CommandCall;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import java.util.Objects;
@@ -28,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  * result from its log. Answers and pushes may arrive in any order and more than once, so this class treats them alike.
  * The first to arrive counts.
  */
-final class LeaseTicket implements CommandCall.Tracker {
+public final class LeaseTicket implements CommandCall.Tracker {
     private static final long CHECK_MILLIS = 200;
     /** How long after the end of a wait the client still waits for the cluster to say so. */
     private static final long WAIT_MARGIN_MILLIS = 500;
 
     /** Hears what becomes of the request, under the client lock. Hears nothing after {@link #takeBack}. */
-    interface Receiver {
+    public interface Receiver {
         default void queued(QueuePosition position) {}
 
         void granted(ClientLease lease);
@@ -270,6 +271,9 @@ final class LeaseTicket implements CommandCall.Tracker {
                 keeper.add(lease);
                 receiver.granted(lease);
                 lease.watchTtl();
+                if (grant.release() == ReleaseMode.RECALLED) {
+                    lease.confirm();
+                }
             }
             case Refused refused
             when refused.code() == ErrorCode.STALE_REQUEST -> {

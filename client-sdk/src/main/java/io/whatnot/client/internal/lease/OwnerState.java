@@ -15,32 +15,46 @@ import org.jspecify.annotations.Nullable;
  * What one owner of this client holds and asks for. The cluster finds a deadlock only if it sees all that a waiting owner holds,
  * and all that a holding owner waits for. This class tells when it must be shown. Guarded by the client lock.
  */
-final class OwnerState {
+public final class OwnerState {
+    /** A use of a cached lease. The cluster does not know its owner while it is <i>hidden</i>. */
+    public interface Use {
+        boolean isHidden();
+
+        /** Gives its owner an ordinary lease, which the cluster can see. */
+        void reveal();
+
+        boolean conflictsWith(LeaseCommand.Acquire request);
+    }
+
     /** The owners with a label that hold or ask for something. */
-    static final class All {
+    public static final class All {
         private final Map<String, OwnerState> byLabel = new HashMap<>();
 
         /** Returns the state of an owner. The caller must add something to it. */
-        OwnerState of(String label) {
+        public OwnerState of(String label) {
             if (label.equals(Owners.FRESH)) {
                 return new OwnerState(this, label);
             }
             return byLabel.computeIfAbsent(label, unknown -> new OwnerState(this, label));
         }
 
-        @Nullable
-        OwnerState find(String label) {
+        public @Nullable OwnerState find(String label) {
             return byLabel.get(label);
+        }
+
+        boolean isAsking(String label) {
+            OwnerState owner = find(label);
+            return owner != null && owner.isAsking();
         }
     }
 
-    final String label;
+    public final String label;
 
     private final All all;
-    private final List<LeaseUse> uses = new ArrayList<>(1);
+    private final List<Use> uses = new ArrayList<>(1);
     private final Set<ClientLease> ordinaryLeases = new LinkedHashSet<>();
     /** Oldest first. Only a single request can wait inside the client. */
-    private final List<LeaseAsk> asks = new ArrayList<>(1);
+    private final List<PendingAcquire> asks = new ArrayList<>(1);
 
     private OwnerState(All all, String label) {
         this.all = all;
@@ -56,25 +70,25 @@ final class OwnerState {
         return !ordinaryLeases.isEmpty() || !uses.isEmpty();
     }
 
-    boolean isAsking() {
+    public boolean isAsking() {
         return !asks.isEmpty();
     }
 
     /** Adds a request. An earlier one moves to the cluster, because the owner may soon hold something while it waits. */
-    void asks(LeaseAsk ask) {
+    void asks(PendingAcquire ask) {
         asks.add(ask);
         if (asks.size() > 1) {
             asks.get(0).moveToTheCluster();
         }
     }
 
-    void stopsAsking(LeaseAsk ask) {
+    void stopsAsking(PendingAcquire ask) {
         asks.remove(ask);
         forgetIfEmpty();
     }
 
     /** The cluster has refused to learn of one of its uses, so it must not wait. */
-    void stopWaiting(Refused why) {
+    public void stopWaiting(Refused why) {
         List.copyOf(asks).forEach(ask -> ask.stopWaiting(why));
     }
 
@@ -86,11 +100,11 @@ final class OwnerState {
         });
     }
 
-    void add(LeaseUse use) {
+    public void add(Use use) {
         uses.add(use);
     }
 
-    void remove(LeaseUse use) {
+    public void remove(Use use) {
         uses.remove(use);
         forgetIfEmpty();
     }
@@ -102,18 +116,18 @@ final class OwnerState {
     }
 
     /** Its uses of cached leases, oldest first. */
-    List<LeaseUse> uses() {
+    public List<Use> uses() {
         return uses;
     }
 
     /** Whether it has a use of which the cluster has not been told. */
     boolean hasHiddenUses() {
-        return !uses.isEmpty() && uses.stream().anyMatch(LeaseUse::isHidden);
+        return !uses.isEmpty() && uses.stream().anyMatch(Use::isHidden);
     }
 
     /** Whether one of its uses conflicts with its request, which is no conflict for the same owner. */
     boolean usesWhatConflictsWith(LeaseCommand.Acquire request) {
-        for (LeaseUse use : uses) {
+        for (Use use : uses) {
             if (use.conflictsWith(request)) {
                 return true;
             }
@@ -122,7 +136,7 @@ final class OwnerState {
     }
 
     /** Turns all its uses into ordinary leases. */
-    void revealUses() {
-        List.copyOf(uses).forEach(LeaseUse::reveal);
+    public void revealUses() {
+        List.copyOf(uses).forEach(Use::reveal);
     }
 }

@@ -5,6 +5,7 @@ import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.connection.RequestSender;
 import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.client.internal.session.SessionKeeper;
+import io.whatnot.client.internal.session.Uses;
 import io.whatnot.core.model.ReadableDuration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -36,7 +37,8 @@ final class SessionCapacity {
 
     private final ClientContext context;
     private final SessionKeeper sessions;
-    private final CachedLeases cached;
+    private final OwnerState.All owners;
+    private final Uses uses;
     private final RestartableTimer nextCheck;
 
     // The waiting requests, oldest first.
@@ -56,16 +58,17 @@ final class SessionCapacity {
 
     private boolean isCheckQueued;
 
-    SessionCapacity(SessionKeeper sessions, CachedLeases cached) {
+    SessionCapacity(SessionKeeper sessions, OwnerState.All owners, Uses uses) {
         this.context = sessions.context();
         this.sessions = sessions;
-        this.cached = cached;
+        this.owners = owners;
+        this.uses = uses;
         this.nextCheck = context.timer(this::check);
     }
 
     /** Reserves the targets of a request, or queues it and returns false. */
     boolean reserve(LeaseTicket request) {
-        OwnerState owner = cached.owners.find(request.owner());
+        OwnerState owner = owners.find(request.owner());
         boolean ofHolder = owner != null && owner.isHolding();
         boolean isFirst = ofHolder ? ofHolders.isEmpty() : !hasWaiters();
         // The copy of a cached lease must not wait: it keeps its use open, and the cluster needs it to find deadlocks.
@@ -153,7 +156,7 @@ final class SessionCapacity {
             LeaseTicket first = ofHolders.isEmpty() ? ofOthers.getFirst() : ofHolders.getFirst();
             if (!fits(first, !ofHolders.isEmpty()) && !canNeverFit(first)) {
                 nextCheck.startIfStopped(CHECK_MILLIS);
-                cached.idle.makeRoom();
+                uses.makeRoom();
                 endHopelessWaits();
                 return;
             }

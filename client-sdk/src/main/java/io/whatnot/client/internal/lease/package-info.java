@@ -1,13 +1,18 @@
 /**
- * Leases and claims: requesting them, running code under them, and using them as JDK locks and semaphores.
+ * Ordinary leases and claims. The {@code session} package tracks how long their session lasts.
  *
- * <p>A call for a lease is a {@code LeaseAsk}. It gets a {@code ClientLease} from the cluster, by a {@code LeaseTicket}. If that
- * lease is cached, a {@code CachedLease} keeps it, and each call gets a {@code LeaseUse}.
+ * <p>To follow a plain acquire and release, read these files:
  *
- * <p>A {@code BlockingAsk} adds what follows from the calling thread: its owner, its {@code ThreadLeases}, and its {@code
- * DatabaseTransaction}, which commits only while the leases are held.
+ * <ol>
+ *   <li>{@code request.ClientLeaseRequest} has the methods that the application calls.
+ *   <li>{@link io.whatnot.client.internal.lease.PendingAcquire} is one call, until it has a lease or an error.
+ *   <li>{@link io.whatnot.client.internal.lease.LeaseTicket} is one request of that call to the cluster.
+ *   <li>{@link io.whatnot.client.internal.lease.HeldLease} is what the application holds and closes.
+ *   <li>{@link io.whatnot.client.internal.lease.ClientLease} knows how long the lease is valid, and sends its release.
+ * </ol>
  *
- * <p>The {@code session} package tracks how long their session lasts.
+ * <p>This package does not know its subpackages. {@code cached} plugs in as a {@code LeaseCache}, and {@code transaction} as a {@code
+ * HeldLease.Usage}. Above them, {@code request} implements the API, and {@code jdk} adapts that to locks and semaphores.
  */
 @NullMarked
 @Internal

@@ -9,6 +9,7 @@ import io.whatnot.client.LossReason;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.ClientLock;
+import io.whatnot.client.internal.lease.request.ClientLeaseRequest;
 import io.whatnot.core.model.AbsolutePath;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -62,7 +63,8 @@ final class Candidate implements Candidacy {
         this.log = context.logger(Election.class);
         this.threads = recipes.threads;
         this.path = path;
-        this.request = namespace.lease(path.toString()).label("leader");
+        this.request = ClientLeaseRequest.awaitingRelease(namespace.lease(path.toString()))
+                .label("leader");
         this.body = body;
         this.retries = new Retries(context, log, "the candidacy at " + path + " in " + namespace.name(), this::stand);
     }

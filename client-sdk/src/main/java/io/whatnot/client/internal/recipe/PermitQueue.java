@@ -8,6 +8,7 @@ import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.ClientLock;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.RestartableTimer;
+import io.whatnot.client.internal.lease.request.ClientLeaseRequest;
 import io.whatnot.client.internal.recipe.GrantedPermits.Count;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
@@ -228,8 +229,8 @@ final class PermitQueue {
         CompletableFuture<@Nullable Void> behindWaiter = new CompletableFuture<>();
         // A position names only the first blockers, so a short turn looks again after the request time-out.
         long waitMillis = once ? context.options().requestMillis() : LeaseCommand.TTL_MILLIS_MAX;
-        CompletableFuture<LeaseContext> turn = permits.namespace()
-                .lease(permits.path())
+        CompletableFuture<LeaseContext> turn = ClientLeaseRequest.awaitingRelease(
+                        permits.namespace().lease(permits.path()))
                 .prefix()
                 .ttl(TURN)
                 .waitTimeout(Duration.ofMillis(waitMillis))

@@ -7,7 +7,8 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
-import io.whatnot.client.internal.lease.DatabaseTransaction;
+import io.whatnot.client.internal.lease.request.ClientLeaseRequest;
+import io.whatnot.client.internal.lease.transaction.DatabaseTransaction;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Value;
@@ -42,25 +43,28 @@ public record RunOnce(RecipeContext recipes, Namespace namespace, AbsolutePath p
             throw new InterruptedException();
         }
         String at = path.toString();
-        return namespace.lease(at).label("job of " + due).call(lease -> {
-            Optional<Instant> last = Stream.concat(uncommittedRuns(), recorded(namespace.get(at)).stream())
-                    .max(Comparator.naturalOrder());
-            if (last.isPresent() && !last.get().isBefore(due)) {
-                requireNotBlocked(due, last.get());
-                return false;
-            }
-            job.run(lease);
-            recipes.client.bodies().requireOpen(); // the job may have returned early because it was interrupted
-            if (Thread.interrupted()) {
-                throw new InterruptedException("the job at " + path + " was interrupted, so its run does not count");
-            }
-            if (transaction == null) {
-                namespace.put(at, Value.of(due.toString()), Put.with().lease(lease));
-            } else {
-                transaction.afterCommit().add(new Uncommitted(this, due, lease));
-            }
-            return true;
-        });
+        return ClientLeaseRequest.awaitingRelease(namespace.lease(at))
+                .label("job of " + due)
+                .call(lease -> {
+                    Optional<Instant> last = Stream.concat(uncommittedRuns(), recorded(namespace.get(at)).stream())
+                            .max(Comparator.naturalOrder());
+                    if (last.isPresent() && !last.get().isBefore(due)) {
+                        requireNotBlocked(due, last.get());
+                        return false;
+                    }
+                    job.run(lease);
+                    recipes.client.bodies().requireOpen(); // the job may have returned early because it was interrupted
+                    if (Thread.interrupted()) {
+                        throw new InterruptedException(
+                                "the job at " + path + " was interrupted, so its run does not count");
+                    }
+                    if (transaction == null) {
+                        namespace.put(at, Value.of(due.toString()), Put.with().lease(lease));
+                    } else {
+                        transaction.afterCommit().add(new Uncommitted(this, due, lease));
+                    }
+                    return true;
+                });
     }
 
     /** A run whose transaction has yet to commit. Records it. */

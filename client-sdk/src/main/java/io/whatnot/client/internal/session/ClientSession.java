@@ -42,6 +42,7 @@ public final class ClientSession {
     final Secret secret;
     final Attachment attachment;
     final TimeBound bound;
+    final AsyncReleases releases = new AsyncReleases();
 
     private State state = State.OPENING;
     private long id;
@@ -144,6 +145,7 @@ public final class ClientSession {
     /** Records that the command will not be sent again. */
     void settled(long sequence) {
         unanswered.remove(sequence);
+        releases.settled(sequence);
     }
 
     /** Returns the lowest unanswered sequence number. */

@@ -5,6 +5,8 @@ import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.connection.PendingCall;
 import io.whatnot.client.internal.connection.RequestText;
 import io.whatnot.core.model.Command;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result.Refused;
@@ -12,6 +14,7 @@ import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command of a session. Every attempt has the same sequence number, so the command takes effect once.
@@ -55,6 +58,9 @@ public final class CommandCall extends PendingCall {
 
     /** The endings of waits and leases that the last attempt acknowledged. */
     private List<Long> endsTold = List.of();
+
+    /** Whether the last attempt was for a cluster that has asynchronous releases. */
+    private boolean isForAsyncReleases;
 
     CommandCall(
             SessionKeeper keeper,
@@ -116,10 +122,18 @@ public final class CommandCall extends PendingCall {
                 && sequence != session.mark()) {
             return Readiness.HOLDS_UP_THE_QUEUE;
         }
+        CommandCall release = releaseBefore();
+        if (release != null && !release.isUnderWay()) {
+            return Readiness.NOT_YET; // the cluster would refuse it
+        }
         // A session that is closing is still attached, and sends only its close.
         return session.attachment.isDone() && (session.isLive() || command instanceof SessionCommand)
                 ? Readiness.READY
                 : Readiness.NOT_YET;
+    }
+
+    private @Nullable CommandCall releaseBefore() {
+        return command instanceof SessionCommand ? null : session.releases.before(sequence);
     }
 
     @Override
@@ -141,12 +155,24 @@ public final class CommandCall extends PendingCall {
             }
         }
         endsTold = session.endsToTell();
-        message.setRequest(
-                RequestCodec.encode(new Request(session.id(), sequence, session.mark(), endsTold, owner, command)));
+        isForAsyncReleases = keeper.sender().featureLevel() >= FeatureLevel.SIXTEENTH;
+        CommandCall release = isForAsyncReleases ? releaseBefore() : null;
+        Command sent = !isForAsyncReleases && command instanceof LeaseCommand.Acquire acquire
+                ? acquire.withSyncRelease()
+                : command;
+        long after = release == null ? 0 : release.sequence;
+        message.setRequest(RequestCodec.encode(
+                new Request(session.id(), sequence, session.mark(), endsTold, owner, sent, after, 0)));
     }
 
     @Override
     protected Reaction reactTo(Refused refused, boolean notProposed) {
+        if (refused.code() == ErrorCode.UNSUPPORTED
+                && notProposed
+                && isForAsyncReleases
+                && keeper.sender().featureLevel() < FeatureLevel.SIXTEENTH) {
+            return Reaction.RETRY; // the cluster has lost its level together with its state
+        }
         return establishes() ? super.reactTo(refused, notProposed) : keeper.reactionTo(session, refused, notProposed);
     }
 

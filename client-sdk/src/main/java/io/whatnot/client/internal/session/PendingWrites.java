@@ -50,6 +50,11 @@ final class PendingWrites {
         return write;
     }
 
+    /** Whether an unanswered write may rely on this lease. */
+    boolean mayRelyOn(LeaseId lease, String owner) {
+        return !queues.isEmpty() && (queues.containsKey(owner) || queues.containsKey(lease));
+    }
+
     /** Runs {@code send} when the present writes that may rely on this lease have ended; at once if there are none. */
     void afterThoseOf(LeaseId lease, String owner, Runnable send) {
         List<Runnable> later = new ArrayList<>();

@@ -86,8 +86,19 @@ public final class Requests {
     public <R extends Result> CompletableFuture<R> read(Query query, Consistency consistency, Class<R> type) {
         Waiter<R> waiter = new Waiter<>(type);
         ReadCall call = new ReadCall(query, consistency, () -> seen, deadlines(), waiter);
-        context.lock().run(() -> keeper.sender().submit(call));
+        context.lock().run(() -> {
+            ClientSession session = keeper.current();
+            if (session != null && consistency != Consistency.NODE && !readsElements(query)) {
+                call.sendOnlyWhen(session.releases.allSoFar());
+            }
+            keeper.sender().submit(call);
+        });
         return waiter.result;
+    }
+
+    /** These answers are the same before and after a release, so the releases of other threads need not delay them. */
+    private static boolean readsElements(Query query) {
+        return query instanceof Query.Get || query instanceof Query.Closest || query instanceof Query.List;
     }
 
     /**

@@ -91,6 +91,7 @@ public final class SessionKeeper {
 
     private final RestartableTimer handOverLimit;
     private long endedCount;
+    private boolean awaitsAllReleases;
     private boolean closed;
 
     public SessionKeeper(
@@ -239,15 +240,40 @@ public final class SessionKeeper {
     /**
      * Releases a lease of this session, after the writes that may rely on it. The release overtakes other commands. It has no
      * deadline, because an unused lease must not keep blocking others, and ends only with its session.
+     *
+     * @param mayBeAsync whether other clients can't tell if the application waits for this release
+     * @return whether the application need not wait. It must if the release is not on its way to a leader
      */
-    public void sendRelease(ClientSession session, String owner, long sequence, Runnable done) {
-        writes.afterThoseOf(new LeaseId(session.id(), sequence), owner, () -> {
-            if (session.isLive()) {
-                sendIn(session, owner, new LeaseCommand.Release(sequence), Deadlines.NONE, CallHandler.whenDone(done));
-            } else {
-                done.run();
-            }
-        });
+    public boolean sendRelease(ClientSession session, String owner, long sequence, boolean mayBeAsync, Runnable done) {
+        LeaseId lease = new LeaseId(session.id(), sequence);
+        if (writes.mayRelyOn(lease, owner)) {
+            writes.afterThoseOf(lease, owner, () -> sendRelease(session, owner, sequence, done));
+            return false;
+        }
+        CommandCall release = sendRelease(session, owner, sequence, done);
+        return mayBeAsync
+                && !awaitsAllReleases
+                && release != null
+                && sender.isServed()
+                && session.releases.add(release);
+    }
+
+    private @Nullable CommandCall sendRelease(ClientSession session, String owner, long sequence, Runnable done) {
+        if (!session.isLive()) {
+            done.run();
+            return null;
+        }
+        return sendIn(session, owner, new LeaseCommand.Release(sequence), Deadlines.NONE, CallHandler.whenDone(done));
+    }
+
+    /** Makes the application wait for all later releases. Runs the task when the earlier ones are confirmed. */
+    public void stopAsyncReleases(Runnable confirmed) {
+        awaitsAllReleases = true;
+        if (current == null) {
+            confirmed.run();
+        } else {
+            current.releases.whenConfirmed(confirmed);
+        }
     }
 
     /** Sends an answered command again under its number, to learn what has become of it. */

@@ -2,12 +2,15 @@ package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest;
+import io.whatnot.client.internal.callback.ClientFuture;
+import io.whatnot.client.internal.lease.request.ClientLeaseRequest;
 import io.whatnot.core.model.LeaseCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.assertj.core.util.introspection.FieldSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +25,10 @@ public final class LeaseInsides {
             "sessions.writes.queues",
             "sessions.writes.behindReleases",
             "sessions.paused",
-            "cached.lines",
-            "cached.leases",
-            "cached.idle.leases",
-            "cached.owners.byLabel");
+            "cache.queues",
+            "cache.leases",
+            "cache.idle.leases",
+            "owners.byLabel");
 
     private LeaseInsides() {}
 
@@ -35,14 +38,19 @@ public final class LeaseInsides {
         LeaseKeeper keeper = asked.source().keeper();
         LeaseCommand.Acquire command =
                 new LeaseCommand.Acquire(asked.source().namespace(), asked.targets(), 0, 0, "", true, 0);
-        return keeper.context()
-                .lock()
-                .get(() -> keeper.cached().tryUse(command, Objects.requireNonNull(asked.owner())));
+        return keeper.context().lock().get(() -> keeper.cache().tryUse(command, Objects.requireNonNull(asked.owner())));
+    }
+
+    /** Closes a lease without blocking. The future completes when {@code close()} would return. */
+    public static CompletableFuture<Void> close(LeaseContext lease) {
+        HeldLease held = (HeldLease) lease;
+        CompletableFuture<Void> closed = held.closeAsync();
+        return closed.isDone() ? closed : ClientFuture.of(closed, held.context.callbacks());
     }
 
     /** Whether it is a use of a cached lease. */
     public static boolean isUse(LeaseContext lease) {
-        return lease instanceof LeaseUse;
+        return !(lease instanceof ClientLease);
     }
 
     /** Describes all that the client of a request keeps for leases. */
@@ -56,10 +64,7 @@ public final class LeaseInsides {
                 left.add(field + "=" + items);
             }
         }
-        if (keeper.cached().running != 0) {
-            left.add("running uses=" + keeper.cached().running);
-        }
-        for (String counter : List.of("capacity.reserved", "capacity.underWay")) {
+        for (String counter : List.of("cache.running", "capacity.reserved", "capacity.underWay")) {
             int value = FieldSupport.extraction().fieldValue(counter, Integer.class, keeper);
             if (value != 0) {
                 left.add(counter + "=" + value);

@@ -15,6 +15,7 @@ import io.whatnot.core.model.Transaction;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.queries.Disclosure;
+import io.whatnot.core.state.rules.Deferrals;
 import io.whatnot.core.state.session.Session;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,9 @@ public final class EarlyAnswers {
     /** This node has applied an entry that it has not proposed. */
     public void applied(List<Request> requests, Applied applied, State state) {
         for (int i = 0; i < requests.size() && !waiting.isEmpty(); i++) {
+            if (Deferrals.isDeferral(applied.results().get(i))) {
+                continue; // the leader repeats it
+            }
             Request request = requests.get(i);
             Answer.Sink sink = waiting.remove(new LeaseId(request.session(), request.sequence()));
             if (sink != null) {

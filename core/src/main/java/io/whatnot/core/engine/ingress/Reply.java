@@ -78,6 +78,7 @@ sealed interface Reply {
         V1.ControlReply.Builder frame = V1.ControlReply.newBuilder()
                 .setClusterId(clusterId)
                 .setRevision(state.revision())
+                .setFeatureLevel(state.level())
                 .setOwnedMax(state.settings().ownedMax())
                 .setRecoveryLeftMillis(RecoveryProgress.leftMillis(state, state.timeMillis()));
         for (Reply reply : replies) {

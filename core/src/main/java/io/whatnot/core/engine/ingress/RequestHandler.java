@@ -79,7 +79,7 @@ public final class RequestHandler {
     }
 
     private DecodedRequest supported(ByteString bytes, Request request) {
-        int needed = request.command().minLevel();
+        int needed = request.minLevel();
         if (needed > levelMax) {
             throw new UnsupportedException("the request needs feature level " + needed
                     + ", and the software of this node supports levels up to " + levelMax);

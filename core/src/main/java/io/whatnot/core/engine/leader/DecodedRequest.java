@@ -22,6 +22,11 @@ public record DecodedRequest(ByteString bytes, Request request, long sender) {
         return new DecodedRequest(RequestCodec.encode(request), request);
     }
 
+    /** Encodes another request of the same sender. */
+    DecodedRequest replacedBy(Request other) {
+        return new DecodedRequest(RequestCodec.encode(other), other, sender);
+    }
+
     /**
      * Names the sender of a request without a session.
      *

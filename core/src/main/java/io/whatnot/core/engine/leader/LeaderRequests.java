@@ -36,7 +36,7 @@ final class LeaderRequests {
         Request request = decoded.request();
         Command command = request.command();
         Refused above = refuseLargeValue(command);
-        above = above != null ? above : node.state().refuseAbove(command);
+        above = above != null ? above : node.state().refuseAbove(request);
         if (node.accessGate().isClosed(node.state())) {
             sink.answer(Answer.accessAwaited());
         } else if (above != null) {

@@ -70,6 +70,7 @@ public final class Proposer {
     private final Scheduler scheduler;
     private final ToLongFunction<Request> work;
     private final Linger linger;
+    private final DeferredRequests deferred;
     private final FairQueue<Submission> first = new FairQueue<>();
     private final FairQueue<Submission> others = new FairQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
@@ -95,11 +96,13 @@ public final class Proposer {
         this.clock = clock;
         this.scheduler = scheduler;
         this.linger = new Linger(scheduler, this::drain);
+        this.deferred = new DeferredRequests(scheduler, (request, sink) -> submit(request, false, sink));
     }
 
     /** Called when this node is no longer the leader. Refuses the requests that were not appended yet. */
     void stop() {
         isStopped = true;
+        deferred.repeatAll();
         drain();
     }
 
@@ -234,7 +237,7 @@ public final class Proposer {
     private boolean propose() {
         List<ByteString> encoded = new ArrayList<>();
         List<Request> requests = new ArrayList<>();
-        List<Answer.Sink> sinks = new ArrayList<>();
+        List<Submission> submissions = new ArrayList<>();
         int bytes = 0;
         long units = 0;
         while (requests.size() < REQUESTS_MAX && bytes < BYTES_MAX && units < WorkEstimate.ENTRY_MAX) {
@@ -244,7 +247,7 @@ public final class Proposer {
             }
             encoded.add(next.request.bytes());
             requests.add(next.request.request());
-            sinks.add(next.sink);
+            submissions.add(next);
             bytes += next.request.bytes().size();
             units += work.applyAsLong(next.request.request());
         }
@@ -257,7 +260,7 @@ public final class Proposer {
         // The clock is read after all requests of the batch were received; clients rely on this order.
         Entry entry = new Entry(clock.now(), requests, founding);
         proposedMillis = entry.timeMillis();
-        log.append(term, EntryCodec.encode(entry.timeMillis(), encoded, founding), new Batch(entry, sinks));
+        log.append(term, EntryCodec.encode(entry.timeMillis(), encoded, founding), new Batch(entry, submissions));
         return true;
     }
 
@@ -276,16 +279,16 @@ public final class Proposer {
     /** The requests of one entry, on their way through the log. */
     public final class Batch implements ReplicatedLog.Context {
         private final Entry entry;
-        private final List<Answer.Sink> sinks;
+        private final List<Submission> submissions;
         private final long madeNanos = scheduler.nanoTime();
         /** The number of requests answered so far. */
         private int answered;
 
         private boolean over;
 
-        private Batch(Entry entry, List<Answer.Sink> sinks) {
+        private Batch(Entry entry, List<Submission> submissions) {
             this.entry = entry;
-            this.sinks = sinks;
+            this.submissions = submissions;
         }
 
         /** The appended entry, kept so that this node need not decode it again. */
@@ -303,10 +306,11 @@ public final class Proposer {
             if (log.usesNetwork()) {
                 long tookNanos = Math.max(1, ageNanos());
                 quickestNanos = quickestNanos == 0 ? tookNanos : Math.min(quickestNanos, tookNanos);
-                linger.entryApplied(sinks.size(), waiting.get(), tookNanos);
+                linger.entryApplied(submissions.size(), waiting.get(), tookNanos);
             }
-            for (; answered < sinks.size(); answered++) {
-                sinks.get(answered).answer(new Answer(results.get(answered), timeMillis, false));
+            for (; answered < submissions.size(); answered++) {
+                Submission next = submissions.get(answered);
+                deferred.applied(next.request, results.get(answered), timeMillis, next.sink);
             }
             end();
         }
@@ -314,9 +318,9 @@ public final class Proposer {
         @Override
         public void failed() {
             foundingLevel.compareAndSet(0, entry.foundingLevel()); // so that no later request comes before it
-            while (answered < sinks.size()) {
+            while (answered < submissions.size()) {
                 // Increment first: a sink that throws must not prevent the remaining answers.
-                Answer.Sink next = sinks.get(answered++);
+                Answer.Sink next = submissions.get(answered++).sink;
                 try {
                     next.answer(Answer.unknown("this node does not know the outcome of the request; try again"));
                 } catch (RuntimeException | AssertionError bug) {

@@ -17,6 +17,7 @@ import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.QueueEvent;
 import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.lock.WaitingRequest;
+import io.whatnot.core.state.rules.Deferrals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -72,7 +73,8 @@ public final class AuditTrail {
             Command command = entry.requests().get(i).command();
             if (command instanceof SessionCommand.Heartbeat
                     || command instanceof LeaseCommand.Renew
-                    || command instanceof KeyCommand.KeepAlive) {
+                    || command instanceof KeyCommand.KeepAlive
+                    || Deferrals.isDeferral(applied.results().get(i))) {
                 continue;
             }
             Applied.Sender sender = applied.senders().get(i - first);

@@ -6,10 +6,12 @@ import io.whatnot.core.model.Change;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.rules.Deferrals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -120,6 +122,9 @@ public final class QueueLog {
     }
 
     private static String outcome(Result result) {
+        if (result instanceof Result.Granted granted && granted.release() == ReleaseMode.RECALLED) {
+            return "recalled";
+        }
         if (result instanceof Result.Granted granted) {
             return switch (granted.caching()) {
                 case NONE -> "granted with token " + granted.token().value();
@@ -132,7 +137,7 @@ public final class QueueLog {
                     + queued.blockers().stream().map(QueueLog::words).collect(Collectors.joining(", "));
         }
         if (result instanceof Result.Refused refused) {
-            return refused.code() + ", " + refused.message();
+            return Deferrals.isDeferral(refused) ? "deferred" : refused.code() + ", " + refused.message();
         }
         return "done";
     }

@@ -6,6 +6,7 @@ import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.rules.Deferrals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,11 +25,14 @@ public final class RequestStatistics {
     /** The outcome of a queued request. Its final result is not counted here. */
     public static final String QUEUED = "queued";
 
+    /** The outcome of an attempt that the leader repeats; see {@link Deferrals}. */
+    public static final String DEFERRED = "deferred";
+
     /**
      * The number of requests with a given command and outcome.
      *
      * @param command the command's family and name, such as {@code lease_acquire}
-     * @param outcome {@link #DONE}, {@link #QUEUED}, or a code of docs/reference/errors.md in lower case
+     * @param outcome {@link #DONE}, {@link #QUEUED}, {@link #DEFERRED}, or a code of docs/reference/errors.md in lower case
      */
     public record Outcome(String command, String outcome, long count) {}
 
@@ -69,7 +73,7 @@ public final class RequestStatistics {
             counts = outcomes.computeIfAbsent(command.getClass(), added -> new ConcurrentHashMap<>());
         }
         String outcome = result instanceof Refused refused
-                ? refused.code().name()
+                ? (Deferrals.isDeferral(refused) ? DEFERRED : refused.code().name())
                 : result instanceof Result.Queued ? QUEUED : DONE;
         LongAdder count = counts.get(outcome);
         if (count == null) {

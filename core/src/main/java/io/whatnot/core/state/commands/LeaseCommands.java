@@ -5,6 +5,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
@@ -18,11 +19,13 @@ import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Locks;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.WaitingRequest;
+import io.whatnot.core.state.rules.Deferrals;
 import io.whatnot.core.state.rules.Leases;
 import io.whatnot.core.state.rules.Namespaces;
 import io.whatnot.core.state.rules.PoolRules;
 import io.whatnot.core.state.rules.QueueEvents;
 import io.whatnot.core.state.rules.RecoveryRules;
+import io.whatnot.core.state.rules.Views;
 import io.whatnot.core.state.rules.WaitCycles;
 import java.util.List;
 
@@ -82,7 +85,9 @@ final class LeaseCommands {
         if (!state.locks.rule().mustWait(asked)) {
             state.sessions.own(asked.id(), asked.targets().size());
             Namespaces.createIfMissing(step, acquire.namespace());
-            return Leases.grant(step, asked);
+            // One confirmed claim does not show that a pool is full, so claims can't follow the rules of Deferrals.
+            boolean isAsync = acquire.asyncRelease() && !acquire.isClaim();
+            return Leases.grant(step, asked, isAsync ? ReleaseMode.ASYNC : ReleaseMode.SYNC);
         }
         if (acquire.waitMillis() == 0) {
             Recalls.recallAgainst(step, asked.namespace(), asked.targets(), owner);
@@ -100,10 +105,11 @@ final class LeaseCommands {
         }
         for (Target target : asked.targets()) {
             if (state.locks.trace().queueLength(acquire.namespace(), target) >= settings.waitersMax()) {
-                return new Refused(
+                Refused full = new Refused(
                         ErrorCode.TOO_MANY_WAITERS,
                         settings.waitersMax() + " requests wait at " + target.path()
                                 + ", which is the limit (setting waitersMax); try again later");
+                return Deferrals.orDeferral(step, request, full, Views.holders(state, asked));
             }
         }
         List<Locks.Wait> deadlock = deadlock(state, asked);

@@ -33,6 +33,7 @@ import io.whatnot.core.state.lock.Locks;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.rules.AccessRules;
+import io.whatnot.core.state.rules.Deferrals;
 import io.whatnot.core.state.rules.KeyLeases;
 import io.whatnot.core.state.rules.KeyNamespaces;
 import io.whatnot.core.state.rules.Leases;
@@ -112,7 +113,9 @@ public final class NamespaceStateMachine {
     /** A node must not even refuse a command that is too new for it: newer nodes might answer differently. */
     private void requireKnown(Entry entry) {
         for (Request request : entry.requests()) {
-            requireKnown("a command in the log needs", FeatureLevel.neededInTheLog(request.command()));
+            requireKnown(
+                    "a command in the log needs",
+                    Math.max(request.ownLevel(), FeatureLevel.neededInTheLog(request.command())));
         }
     }
 
@@ -341,7 +344,7 @@ public final class NamespaceStateMachine {
         State state = step.state;
         Command command = request.command();
         if (!command.needsSession()) {
-            return execute(step, request);
+            return Deferrals.orDeferral(step, request, execute(step, request));
         }
         if (state.sessions.get(request.session()) == null) {
             return state.mayBeReclaimed(request.session())
@@ -359,6 +362,12 @@ public final class NamespaceStateMachine {
                 return before;
             }
         }
+        if (request.after() != 0 && !state.sessions.isAnswered(request.session(), request.after())) {
+            return new Refused(
+                    ErrorCode.UNAVAILABLE,
+                    "request " + request.sequence() + " must take effect after request " + request.after()
+                            + ", which has not arrived; send both again, in this order");
+        }
         Refused full =
                 state.sessions.refuseIfFull(request, state.settings.answersMax(), state.settings.answerBytesMax());
         if (full != null && !isFreeing(state, request)) {
@@ -367,16 +376,17 @@ public final class NamespaceStateMachine {
         if (!RecoveryRules.mayGoOn(state, request)) {
             return state.recoveringRefusal();
         }
-        Result result = execute(step, request);
+        Result result = Deferrals.orDeferral(step, request, execute(step, request));
         if (!Leases.isKeptAsLease(result) && !isForNow(result) && state.sessions.get(request.session()) != null) {
             state.sessions.keep(request, result);
         }
         return result;
     }
 
-    /** Whether the refusal is temporary, so that the client retries with the same sequence. */
+    /** Whether the refusal is temporary, so that the request is repeated with the same sequence. */
     private static boolean isForNow(Result result) {
-        return result instanceof Refused refused && refused.code() == ErrorCode.RECOVERING;
+        return (result instanceof Refused refused && refused.code() == ErrorCode.RECOVERING)
+                || Deferrals.isDeferral(result);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
@@ -86,7 +87,7 @@ final class Recalls {
     }
 
     /**
-     * Makes a lease that was granted as cached an ordinary one; returns null if it has succeeded.
+     * Makes a lease an ordinary one, which is not cached and whose holder waits for its release; returns null if it has succeeded.
      *
      * @param label its new owner; empty to keep the owner
      */
@@ -94,6 +95,7 @@ final class Recalls {
         State state = step.state;
         Owner owner = label.isEmpty() ? lease.owner() : new Owner(lease.id().session(), label, 0);
         if (owner.equals(lease.owner()) && lease.caching() == Caching.NONE) {
+            state.locks.grant(lease.releasing(ReleaseMode.SYNC, 0));
             return null;
         }
         if (!owner.equals(lease.owner()) && !mayChangeItsOwner(state, lease, owner)) {
@@ -103,7 +105,7 @@ final class Recalls {
                             + " has been adopted, or its owner holds a conflicting lease; ask for a lease instead");
         }
         state.locks.end(lease);
-        state.locks.grant(lease.with(owner, Caching.NONE));
+        state.locks.grant(lease.with(owner, Caching.NONE).releasing(ReleaseMode.SYNC, 0));
         if (state.locks.isWaiting(owner) || state.locks.isWaiting(lease.owner())) {
             waitsHaveChanged(step, lease.namespace(), lease.targets());
         }
@@ -139,7 +141,7 @@ final class Recalls {
                             + " ask for a lease instead");
         }
         state.sessions.own(asked.id(), asked.targets().size());
-        Result granted = Leases.grant(step, asked, asked.owner(), Caching.NONE, lease.token());
+        Result granted = Leases.grant(step, asked, asked.owner(), Caching.NONE, ReleaseMode.SYNC, lease.token());
         if (state.locks.isWaiting(asked.owner())) {
             waitsHaveChanged(step, asked.namespace(), asked.targets());
         }

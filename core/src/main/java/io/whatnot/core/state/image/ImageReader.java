@@ -306,7 +306,9 @@ public final class ImageReader {
                 message.getDeadline(),
                 message.getSince(),
                 message.getLabel(),
-                CommonCodec.decode(message.getCaching()));
+                CommonCodec.decode(message.getCaching()),
+                CommonCodec.decode(message.getRelease()),
+                message.getRecalledAt());
         state.locks.grant(lease);
         state.sessions.own(lease.id(), lease.targets().size());
         if (lease.ttlMillis() != 0) {

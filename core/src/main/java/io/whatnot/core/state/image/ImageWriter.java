@@ -246,6 +246,8 @@ public final class ImageWriter {
                 .setSince(lease.sinceMillis())
                 .setLabel(lease.label())
                 .setCaching(CommonCodec.encode(lease.caching()))
+                .setRelease(CommonCodec.encode(lease.release()))
+                .setRecalledAt(lease.recalledMillis())
                 .build();
     }
 

@@ -2,6 +2,7 @@ package io.whatnot.core.state.lock;
 
 import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Target;
 import java.util.List;
 
@@ -18,6 +19,8 @@ import java.util.List;
  * @param sinceMillis when it was granted, in cluster time
  * @param label the label that its holder gave it
  * @param caching whether its holder keeps it between uses
+ * @param release whether its holder waits for its release
+ * @param recalledMillis when it became {@link ReleaseMode#RECALLED}, in cluster time; 0 in the other modes
  */
 public record Lease(
         LeaseId id,
@@ -29,7 +32,9 @@ public record Lease(
         long deadlineMillis,
         long sinceMillis,
         String label,
-        Caching caching) {
+        Caching caching,
+        ReleaseMode release,
+        long recalledMillis) {
     /** An ordinary lease. */
     public Lease(
             LeaseId id,
@@ -41,7 +46,19 @@ public record Lease(
             long deadlineMillis,
             long sinceMillis,
             String label) {
-        this(id, namespace, targets, owner, token, ttlMillis, deadlineMillis, sinceMillis, label, Caching.NONE);
+        this(
+                id,
+                namespace,
+                targets,
+                owner,
+                token,
+                ttlMillis,
+                deadlineMillis,
+                sinceMillis,
+                label,
+                Caching.NONE,
+                ReleaseMode.SYNC,
+                0);
     }
 
     /** Whether this is a claim on a pool. */
@@ -51,12 +68,53 @@ public record Lease(
 
     /** The same lease with another ttl and deadline. */
     public Lease renewed(long ttlMillis, long deadlineMillis) {
-        return new Lease(id, namespace, targets, owner, token, ttlMillis, deadlineMillis, sinceMillis, label, caching);
+        return new Lease(
+                id,
+                namespace,
+                targets,
+                owner,
+                token,
+                ttlMillis,
+                deadlineMillis,
+                sinceMillis,
+                label,
+                caching,
+                release,
+                recalledMillis);
     }
 
     /** The same lease with another owner or caching. */
     public Lease with(Owner owner, Caching caching) {
-        return new Lease(id, namespace, targets, owner, token, ttlMillis, deadlineMillis, sinceMillis, label, caching);
+        return new Lease(
+                id,
+                namespace,
+                targets,
+                owner,
+                token,
+                ttlMillis,
+                deadlineMillis,
+                sinceMillis,
+                label,
+                caching,
+                release,
+                recalledMillis);
+    }
+
+    /** The same lease with another release mode. */
+    public Lease releasing(ReleaseMode release, long recalledMillis) {
+        return new Lease(
+                id,
+                namespace,
+                targets,
+                owner,
+                token,
+                ttlMillis,
+                deadlineMillis,
+                sinceMillis,
+                label,
+                caching,
+                release,
+                recalledMillis);
     }
 
     /** Whether it still has the owner that a cached lease gets with its grant. */

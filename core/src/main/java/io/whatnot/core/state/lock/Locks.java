@@ -471,6 +471,13 @@ public final class Locks {
         return request;
     }
 
+    /** Moves the deadline of a waiting request, and returns the request. */
+    public WaitingRequest extend(WaitingRequest request, long deadlineMillis) {
+        WaitingRequest extended = request.until(deadlineMillis);
+        waiting = waiting.put(edit, request.arrival(), extended);
+        return extended;
+    }
+
     /** Queues a request from an image at its original position. */
     public void restore(WaitingRequest request) {
         enter(request);

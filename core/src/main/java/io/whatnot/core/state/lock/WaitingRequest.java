@@ -62,6 +62,12 @@ public record WaitingRequest(
         return isClaim() ? List.of() : targets;
     }
 
+    /** Returns a copy with the given deadline. */
+    WaitingRequest until(long deadlineMillis) {
+        return new WaitingRequest(
+                arrival, id, namespace, targets, owner, ttlMillis, sinceMillis, deadlineMillis, label, cached);
+    }
+
     /** Returns a copy with the given arrival number. */
     public WaitingRequest arrived(long arrival) {
         return new WaitingRequest(

@@ -8,6 +8,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
@@ -87,17 +88,22 @@ public final class Leases {
         return renewed;
     }
 
-    /** Turns a grantable request into a lease. The caller has already counted its targets for the session. */
-    public static Result grant(Step step, WaitingRequest request) {
+    /**
+     * Turns a grantable request into a lease. The caller has already counted its targets for the session.
+     *
+     * @param release the mode of the lease, unless it is cached
+     */
+    public static Result grant(Step step, WaitingRequest request, ReleaseMode release) {
         State state = step.state;
         if (mayBeCached(state, request)) {
-            return grant(step, request, Owner.ofCached(request.id()), Caching.CACHED, step.revision());
+            return grant(
+                    step, request, Owner.ofCached(request.id()), Caching.CACHED, ReleaseMode.SYNC, step.revision());
         }
         // An owner without a label sends only one request, so it holds nothing yet.
         long token = request.owner().label().isEmpty()
                 ? 0
                 : state.locks.coveringToken(request.namespace(), request.targets(), request.owner());
-        return grant(step, request, request.owner(), Caching.NONE, token != 0 ? token : step.revision());
+        return grant(step, request, request.owner(), Caching.NONE, release, token != 0 ? token : step.revision());
     }
 
     /** Whether a request that is granted now may be cached: nobody waits for it, and it is no re-entrance. */
@@ -107,7 +113,8 @@ public final class Leases {
                 && !state.locks.contention().isAwaited(request.namespace(), request.targets());
     }
 
-    public static Result grant(Step step, WaitingRequest request, Owner owner, Caching caching, long token) {
+    public static Result grant(
+            Step step, WaitingRequest request, Owner owner, Caching caching, ReleaseMode release, long token) {
         State state = step.state;
         Lease lease = new Lease(
                 request.id(),
@@ -119,7 +126,9 @@ public final class Leases {
                 request.ttlMillis() == 0 ? 0 : step.now() + request.ttlMillis(),
                 step.now(),
                 request.label(),
-                caching);
+                caching,
+                release,
+                0);
         state.locks.grant(lease);
         if (lease.ttlMillis() != 0) {
             state.addDeadline(deadlineOf(lease));
@@ -212,7 +221,7 @@ public final class Leases {
     static void grantWaiting(Step step, WaitingRequest request) {
         step.state.locks.withdraw(request);
         step.state.removeDeadline(deadlineOf(request));
-        step.push(request.id(), grant(step, request));
+        step.push(request.id(), grant(step, request, ReleaseMode.SYNC));
         step.waited(request.sinceMillis());
         QueueEvents.waitEnded(step, request, WaitOutcome.GRANTED);
     }
@@ -289,10 +298,14 @@ public final class Leases {
             grantWaiting(step, waiting); // its turn came in time
             return;
         }
+        Detail.Blocked blocked = blocked(step.state, waiting);
+        if (Deferrals.extend(step, waiting, blocked.blockers())) {
+            return;
+        }
         Refused timeout = new Refused(
                 ErrorCode.LOCK_TIMEOUT,
                 waiting.targets() + " was not granted within " + (step.now() - waiting.sinceMillis()) + " ms",
-                blocked(step.state, waiting));
+                blocked);
         grantAfter(step, fail(step, waiting, timeout));
     }
 
@@ -324,7 +337,8 @@ public final class Leases {
                 new Token(lease.token()),
                 lease.deadlineMillis(),
                 lease.targets().get(0).pool(),
-                lease.caching());
+                lease.caching(),
+                lease.release());
     }
 
     public static Result queued(State state, WaitingRequest waiting) {

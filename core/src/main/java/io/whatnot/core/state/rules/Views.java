@@ -31,6 +31,11 @@ public final class Views {
         return blockers(state, state.locks.trace().obstacles(request, max));
     }
 
+    /** The first leases that block a request, without the requests that wait. */
+    public static List<Blocker> holders(State state, WaitingRequest request) {
+        return blockers(state, state.locks.contention().holders(request, BLOCKERS_SHOWN));
+    }
+
     private static List<Blocker> blockers(State state, List<LockTrace.Obstacle> obstacles) {
         List<Blocker> blockers = new ArrayList<>(obstacles.size());
         for (LockTrace.Obstacle obstacle : obstacles) {

@@ -200,6 +200,12 @@ public final class Sessions {
         return request.sequence() > session.latest && request.sequence() >= session.mark;
     }
 
+    /** Whether a request other than an acquire has its final answer. */
+    public boolean isAnswered(long id, long sequence) {
+        Session session = require(id);
+        return sequence < session.mark || session.answers.containsKey(sequence);
+    }
+
     /** The stored answer or ending of a request, a refusal if the request is stale, or null. */
     public @Nullable Result answerTo(Request request) {
         Session session = require(request.session());

@@ -1,6 +1,6 @@
 package io.whatnot.spring.leases;
 
-import io.whatnot.client.internal.lease.DatabaseTransaction;
+import io.whatnot.client.internal.lease.transaction.DatabaseTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

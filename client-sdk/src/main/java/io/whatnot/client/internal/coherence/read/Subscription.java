@@ -9,8 +9,8 @@ import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Futures;
 import io.whatnot.client.internal.base.Problems;
 import io.whatnot.client.internal.base.RestartableTimer;
-import io.whatnot.client.internal.lease.KeptLease;
 import io.whatnot.client.internal.lease.LeaseKeeper;
+import io.whatnot.client.internal.lease.cached.KeptLease;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.ErrorCode;
 import java.lang.ref.WeakReference;
@@ -243,7 +243,7 @@ public final class Subscription implements ChangePoller.Subscriber {
         if (state == State.CLOSED || hasLeft) {
             close();
         } else if (why == null || Futures.hasCode(why, ErrorCode.LOCK_TIMEOUT)) {
-            String lasting = leases.whyNoLeaseIsKept();
+            String lasting = leases.cache().whyNoneIsKept();
             if (lasting != null) {
                 health.report("stores nothing, because " + lasting);
                 warn(lasting);

@@ -7,6 +7,7 @@ import io.whatnot.client.LossReason;
 import io.whatnot.client.internal.base.ClientLock;
 import io.whatnot.client.internal.base.Futures;
 import io.whatnot.client.internal.base.RestartableTimer;
+import io.whatnot.client.internal.lease.request.ClientLeaseRequest;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.ErrorCode;
@@ -55,8 +56,7 @@ public final class Update {
                 : stripes.stream()
                         .mapToObj(stripe -> Target.element(section + "/" + stripe))
                         .toArray(Target[]::new);
-        this.request = writer.namespace
-                .leaseAll(targets)
+        this.request = ClientLeaseRequest.awaitingRelease(writer.namespace.leaseAll(targets))
                 .owner(owner)
                 .label(CachePaths.UPDATE_LABEL)
                 .waitTimeout(wait);

@@ -9,7 +9,7 @@ import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.write.Mark;
 import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import io.whatnot.client.internal.coherence.write.WriteSet;
-import io.whatnot.client.internal.lease.DatabaseTransaction;
+import io.whatnot.client.internal.lease.transaction.DatabaseTransaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

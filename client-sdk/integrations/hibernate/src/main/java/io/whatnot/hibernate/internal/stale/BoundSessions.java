@@ -1,6 +1,6 @@
 package io.whatnot.hibernate.internal.stale;
 
-import io.whatnot.client.internal.lease.OrmSessions;
+import io.whatnot.client.internal.lease.transaction.OrmSessions;
 import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.whatnot.hibernate.internal.stale;
 
-import io.whatnot.client.internal.lease.DatabaseTransaction;
+import io.whatnot.client.internal.lease.transaction.DatabaseTransaction;
 import io.whatnot.hibernate.internal.admission.Getters.Getter;
 import io.whatnot.hibernate.internal.stale.WrittenRow.Outcome;
 import java.util.ArrayList;

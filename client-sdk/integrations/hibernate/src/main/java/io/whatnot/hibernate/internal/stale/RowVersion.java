@@ -1,6 +1,6 @@
 package io.whatnot.hibernate.internal.stale;
 
-import io.whatnot.client.internal.lease.DatabaseTransaction;
+import io.whatnot.client.internal.lease.transaction.DatabaseTransaction;
 import java.util.Arrays;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.spi.EntityEntry;
