@@ -436,6 +436,7 @@ public final class FakeNode {
             if (!silent && !swallowed) {
                 reply(frame.setRevision(Math.max(0, cluster.state().revision() - behindBy))
                         .setRecoveryLeftMillis(RecoveryProgress.leftMillis(cluster.state(), cluster.timeMillis()))
+                        .setFeatureLevel(cluster.state().level())
                         .setOwnedMax(cluster.state().settings().ownedMax())
                         .setClusterId(clusterId)
                         .build());

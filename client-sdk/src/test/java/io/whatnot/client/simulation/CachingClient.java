@@ -2,18 +2,25 @@ package io.whatnot.client.simulation;
 
 import static io.whatnot.client.simulation.CachingWorld.MILLI;
 
+import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.ClientManager;
 import io.whatnot.client.internal.Simulated;
 import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.client.internal.lease.LeaseInsides;
 import io.whatnot.client.simulation.Tally.Seen;
+import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
+import io.whatnot.core.model.Query;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.testing.simulation.SimulatedCluster;
 import io.whatnot.core.testing.simulation.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +56,7 @@ final class CachingClient {
     private final Set<LeaseId> used = new HashSet<>();
     private boolean hasLeaked;
     private boolean isFinishing;
+    private boolean isTelling;
     private boolean isGone;
     private int requests;
 
@@ -139,6 +147,16 @@ final class CachingClient {
             case 1 -> dice.nextLong(1, 300);
             default -> LONG_WAIT_MILLIS;
         };
+        ask(label, owner, targets, isCached, waitMillis, dice);
+    }
+
+    private void ask(
+            String label,
+            String owner,
+            List<Target> targets,
+            boolean isCached,
+            long waitMillis,
+            SplittableRandom dice) {
         LeaseRequest plain = namespace.leaseAll(targets.toArray(Target[]::new)).owner(label);
         LeaseRequest request = (isCached ? plain.cached() : plain).waitTimeout(Duration.ofMillis(waitMillis));
         Attempt attempt = new Attempt(process, owner, targets, waitMillis == 0, world.nanos());
@@ -156,11 +174,15 @@ final class CachingClient {
     private void await(Attempt attempt, String label, LeaseRequest request, SplittableRandom dice) {
         boolean triesPastIdle = attempt.isTry && world.isIdleLeaseAgainst(attempt.targets);
         world.progress.waiting().add(attempt);
+        CloseChecker.Start start = world.closes.now();
         CompletableFuture<LeaseContext> future = request.acquireAsync();
         world.onAnswer(future, (lease, failure) -> {
             world.progress.waiting().remove(attempt);
             if (isGone) {
                 return;
+            }
+            if (failure instanceof WhatnotException why) {
+                world.closes.failed(attempt, start, why);
             }
             if (lease == null) {
                 fail(attempt, failure);
@@ -272,13 +294,87 @@ final class CachingClient {
         }
         world.exclusion.ends(use);
         writer.closes(use);
-        world.onAnswer(use.lease().releaseAsync(), (nothing, failure) -> {
-            use.endedNanos = world.nanos();
+        boolean isOrdinary = !LeaseInsides.isUse(use.lease()) && use.lease().isHeld();
+        boolean tells = isOrdinary && !isFinishing && (isTelling || dice.nextInt(4) == 0);
+        long delayNanos = tells && isTelling ? delayRelease(dice) : 0;
+        world.onAnswer(LeaseInsides.close(use.lease()), (_, _) -> {
+            if (isOrdinary && isInSessionOf(use)) {
+                world.closes.closed(use.lease().id());
+                if (tells && !isGone) {
+                    after(
+                            dice.nextBoolean() ? 0 : dice.nextLong(delayNanos + 1),
+                            () -> lookAfterClosing(use, label, dice));
+                    tell(use, dice);
+                }
+            }
             if (dice.nextInt(8) == 0) {
                 after(dice.nextLong(50 * MILLI), () -> writer.writeLate(use, label, dice));
             }
         });
+        world.onAnswer(use.lease().releaseAsync(), (_, _) -> use.endedNanos = world.nanos());
         world.violations.require(!use.lease().isHeld(), "C1 a closed use is not held", use::toString);
+    }
+
+    private boolean isInSessionOf(Attempt use) {
+        return ((ClientManager) client).sessionId() == use.lease().id().session();
+    }
+
+    // ---- closing and telling
+
+    /** Takes an ordinary lease. From now on it tells another client of each close, after it has slowed its release down. */
+    void acquireAndTell(SplittableRandom dice) {
+        isTelling = true;
+        String label = OWNERS.get(dice.nextInt(OWNERS.size()));
+        after(0, () -> ask(label, owner(label), anyTargets(dice), false, LONG_WAIT_MILLIS, dice));
+    }
+
+    void stopTelling() {
+        isTelling = false;
+    }
+
+    /** Returns the delay. In a storm, the leader may also change just when the release arrives. */
+    private long delayRelease(SplittableRandom dice) {
+        long nanos = dice.nextLong(40 * MILLI);
+        SimulatedCluster cluster = world.cluster;
+        cluster.network().slowDown(process.name(), nanos, nanos + MILLI);
+        if (!world.isQuietSince(world.nanos()) && dice.nextInt(3) == 0) {
+            world.disturb(2 * nanos);
+            int which = dice.nextInt();
+            world.simulation.after(nanos + dice.nextLong(2 * MILLI), () -> {
+                if (world.cluster == cluster) {
+                    cluster.log().elect(which, true);
+                }
+            });
+        }
+        return nanos;
+    }
+
+    private void lookAfterClosing(Attempt use, String label, SplittableRandom dice) {
+        if (dice.nextBoolean()) {
+            writer.writeLate(use, label, dice);
+            return;
+        }
+        Query all = new Query.Locks(CachingWorld.NAMESPACE, AbsolutePath.ROOT, Scope.PREFIX, Query.PAGE_MAX);
+        world.onAnswer(Simulated.read(client, all, Consistency.LINEARIZABLE, Result.Locks.class), (locks, _) -> {
+            if (locks != null && isInSessionOf(use) && world.hasKeptMemorySince(use.askedNanos)) {
+                world.closes.listed(use.lease().id(), locks);
+            }
+        });
+    }
+
+    /** Any client, also this one, at once asks for what the closed lease has protected. */
+    private void tell(Attempt closed, SplittableRandom dice) {
+        CachingClient other = world.clients.get(dice.nextInt(world.clients.size()));
+        String label = OWNERS.get(dice.nextInt(OWNERS.size()));
+        other.after(0, () -> {
+            String owner = other.owner(label);
+            String path = closed.targets.getFirst().path().toString();
+            switch (other.isFinishing ? 0 : dice.nextInt(4)) {
+                case 0 -> other.writer.write(owner, label, path, dice);
+                case 1 -> other.ask(label, owner, closed.targets, false, dice.nextLong(1, 10), dice);
+                default -> other.ask(label, owner, closed.targets, false, 0, dice);
+            }
+        });
     }
 
     private void end(Attempt attempt) {

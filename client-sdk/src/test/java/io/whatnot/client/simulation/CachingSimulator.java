@@ -43,6 +43,9 @@ final class CachingSimulator {
         COMMIT_SLOWLY,
         /** A session stays open for long, and nobody reports its commit. */
         WRITE_UNATTENDED,
+        /** A client closes an ordinary lease, and another at once asks for its paths. */
+        CLOSE_AND_TELL,
+        STOP_TELLING,
         AWAIT_QUIET
     }
 
@@ -52,7 +55,7 @@ final class CachingSimulator {
     private final CachingWorld world;
     private final CachingFaults faults;
     private final SplittableRandom chance;
-    private final List<CachingClient> clients = new ArrayList<>();
+    private final List<CachingClient> clients;
     private final List<CachingClient> closed = new ArrayList<>();
     private int clientsEver;
     private int faultCount;
@@ -61,6 +64,7 @@ final class CachingSimulator {
         Simulation simulation = new Simulation(seed, recording);
         this.chance = simulation.chance();
         this.world = new CachingWorld(simulation, chance.split());
+        this.clients = world.clients;
         this.faults = new CachingFaults(world);
     }
 
@@ -83,8 +87,18 @@ final class CachingSimulator {
             addCalls(moves, 20, 450, dice); // a call meets idle leases only
             addCalls(moves, 30, 30, dice);
         }
+        addCloses(moves, new SplittableRandom(seed));
         addMarks(moves, dice);
         return moves;
+    }
+
+    /** Releases race with the requests of others, first in a quiet time and then in a storm. */
+    private static void addCloses(List<Move> moves, SplittableRandom dice) {
+        for (int call = 0; call < 40; call++) {
+            Kind kind = call > 10 && dice.nextInt(8) == 0 ? Kind.FAULT : Kind.CLOSE_AND_TELL;
+            moves.add(new Move(kind, dice.nextLong(150 * MILLI), dice.nextLong()));
+        }
+        moves.add(new Move(Kind.STOP_TELLING, 0, 0));
     }
 
     /** Marks have a storm of their own, because they last longer than a round. */
@@ -206,6 +220,8 @@ final class CachingSimulator {
             case FAIL_OFTEN -> client.markedCache.failOften(dice);
             case COMMIT_SLOWLY -> commitSlowly(client, dice);
             case WRITE_UNATTENDED -> writeUnattended(client, dice);
+            case CLOSE_AND_TELL -> client.acquireAndTell(dice);
+            case STOP_TELLING -> clients.forEach(CachingClient::stopTelling);
             case AWAIT_QUIET -> awaitQuiet();
         }
     }

@@ -40,9 +40,11 @@ final class CachingWorld {
     final ExclusionChecker exclusion = new ExclusionChecker(this);
     final ProgressChecker progress = new ProgressChecker(this);
     final RefusalChecker refusals = new RefusalChecker(this);
+    final CloseChecker closes = new CloseChecker(this);
     final StalenessChecker database = new StalenessChecker(this);
     final StalenessChecker quietDatabase = new StalenessChecker(this);
     final StalenessChecker markedDatabase = new StalenessChecker(this);
+    final List<CachingClient> clients = new ArrayList<>();
     /** Those of the living processes. */
     final List<CacheUser> caches = new ArrayList<>();
 
@@ -84,6 +86,7 @@ final class CachingWorld {
 
     private void committed(Commit commit) {
         exclusion.committed(commit);
+        closes.committed(commit);
         if (commit.applied().results().stream()
                 .anyMatch(result ->
                         result instanceof Result.Refused refused && refused.code() == ErrorCode.RESOURCE_EXHAUSTED)) {

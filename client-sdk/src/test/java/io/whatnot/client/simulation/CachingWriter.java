@@ -37,10 +37,14 @@ final class CachingWriter {
         boolean meetsIdle = world.isIdleLeaseAgainst(List.of(write.target()));
         Value value = world.exclusion.valueOf(write);
         long askedNanos = world.nanos();
+        CloseChecker.Start start = world.closes.now();
         CompletableFuture<?> future = dice.nextInt(4) == 0
                 ? namespace.transact().owner(label).then(Op.put(path, value)).commitAsync()
                 : namespace.putAsync(path, value, Put.with().owner(label));
         world.onAnswer(future, (result, failure) -> {
+            if (failure instanceof WhatnotException why) {
+                world.closes.failed(write, start, why);
+            }
             if (failure != null) {
                 failed(write, askedNanos, failure);
             } else if (meetsIdle && world.isQuietSince(askedNanos)) {
@@ -76,7 +80,7 @@ final class CachingWriter {
         });
     }
 
-    /** Writes under a use whose end has been confirmed. */
+    /** Writes under a use whose close() has returned. */
     void writeLate(Attempt use, String label, SplittableRandom dice) {
         Write write = new Write(use.owner, anyElementOf(use, dice), true);
         world.onAnswer(naming(use, label, write, dice), (result, failure) -> {

@@ -3,6 +3,7 @@ package io.whatnot.client.simulation;
 import static io.whatnot.client.simulation.CachingWorld.MILLI;
 
 import io.whatnot.core.model.Caching;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.state.lock.Lease;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ final class ProgressChecker {
             }
         }
         for (Lease lease : world.leases()) {
-            if (lease.caching() == Caching.RECALLED) {
+            if (lease.caching() == Caching.RECALLED || lease.release() == ReleaseMode.RECALLED) {
                 passing.add(new Passing(ANSWERED, lease.id()));
             }
         }

@@ -12,6 +12,7 @@ import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.write.MarkedCommit;
 import io.whatnot.client.internal.coherence.write.Update;
 import io.whatnot.client.internal.coherence.write.WriteSet;
+import io.whatnot.client.internal.lease.LeaseInsides;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.simulation.SimulatedCluster;
@@ -71,7 +72,7 @@ final class RoundTripsTest {
         }
 
         void lock() {
-            await(await(shop.lease("/lock").acquireAsync()).releaseAsync());
+            await(LeaseInsides.close(await(shop.lease("/lock").acquireAsync())));
         }
 
         void put() {
@@ -121,10 +122,10 @@ final class RoundTripsTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             # instances, at the leader, lock and release, put, get, eviction, after a pause, marked commit, update
-            3, false, 2, 1, 1, 2, 3, 2, 4
-            3, true,  2, 1, 1, 1, 2, 1, 2
-            5, false, 4, 2, 2, 2, 4, 2, 4
-            5, true,  2, 1, 1, 1, 2, 1, 2
+            3, false, 1, 1, 1, 2, 3, 2, 4
+            3, true,  1, 1, 1, 1, 2, 1, 2
+            5, false, 2, 2, 2, 2, 4, 2, 4
+            5, true,  1, 1, 1, 1, 2, 1, 2
             """)
     void eachOperationHasItsRoundTrips(
             int instances,
@@ -180,6 +181,13 @@ final class RoundTripsTest {
                     return millis;
                 }))
                 .isOne();
+    }
+
+    @Test
+    void aLockDoesNotWaitForTheReleaseBeforeIt() {
+        start(3);
+
+        assertThat(roundTrips(0, followers.get(0)::lock)).isOne();
     }
 
     @Test

@@ -37,6 +37,13 @@ final class Tally {
         /** Uses that were closed while a write under them was unanswered. */
         CLOSED_DURING_A_WRITE,
         LATE_WRITES_REFUSED,
+        /** Calls of close() that returned while the cluster still had the lease. */
+        ASYNC_RELEASES,
+        DEFERRALS,
+        /** Requests that were deferred because of a lease whose close() had returned. */
+        DEFERRALS_FOR_CLOSED_LEASES,
+        /** Commands that reached the log before a release that they must follow. */
+        OVERTAKEN_RELEASES,
         UNKNOWN_OUTCOMES,
         /** Nodes that started from a snapshot with a recalled lease. */
         RECALLS_IN_SNAPSHOTS,

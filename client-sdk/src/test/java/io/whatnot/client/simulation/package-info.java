@@ -34,10 +34,11 @@
  * <p>{@code --etcd} runs another world instead (I25 to I29). Clients read, write, watch and lock keys as etcd's
  * clients do, while a native client locks a prefix. Faults overlap, and two of three seeds lose their memory or disks.
  *
- * <p>{@code --caching} runs the <b>caching world</b> instead (C1 to C5). In each client, several owners take cached and
+ * <p>{@code --caching} runs the <b>caching world</b> instead (C1 to C5, I31). In each client, several owners take cached and
  * plain leases, nest them, write under them, and sometimes never close them. Each client also has a coherent cache of a
  * database with slow loads, and a second one whose writers always fail. A storm of faults, which can include a loss of memory, is followed by a quiet time. In
- * that time, each wait and each refusal needs a cause in the application's calls. A last storm meets a cache whose writers
+ * that time, each wait and each refusal needs a cause in the application's calls. Then clients close leases over slow links,
+ * and others at once ask for the same paths. A last storm meets a cache whose writers
  * mark their commits, some of which fail, outlast their marks, or are never reported. A run of 100 seeds or more fails if
  * one of the events that it counts never happened.
  *

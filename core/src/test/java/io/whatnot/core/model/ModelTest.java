@@ -47,6 +47,11 @@ class ModelTest {
         run(test, TestSize.of("model.commands", 6_000, 500_000), Workload::withCachedLeases);
     }
 
+    @Test
+    void itDoesSoForClientsThatDoNotWaitForReleases(TestInfo test) {
+        run(test, TestSize.of("model.commands", 6_000, 500_000), Workload::withAsyncReleases);
+    }
+
     private void run(TestInfo test, long wanted, LongFunction<Workload> workloads) {
         Seeds.of(test).runWhile(begun -> commands.get() < wanted, (seed, steps) -> run(workloads.apply(seed), steps));
         System.out.println(commands + " commands");

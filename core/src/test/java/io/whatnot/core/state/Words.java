@@ -66,7 +66,12 @@ public final class Words {
         if (answer instanceof Result.Granted granted) {
             return "granted " + id(granted.id()) + " with token " + granted.token()
                     + (granted.deadlineMillis() == 0 ? "" : " until " + granted.deadlineMillis())
-                    + (granted.pool() == null ? "" : ", of pool " + granted.pool()) + caching(granted.caching());
+                    + (granted.pool() == null ? "" : ", of pool " + granted.pool()) + caching(granted.caching())
+                    + switch (granted.release()) {
+                        case SYNC -> "";
+                        case ASYNC -> " (async release)";
+                        case RECALLED -> " (recalled)";
+                    };
         }
         if (answer instanceof Result.Queued queued) {
             return "queued " + id(queued.id()) + place(queued.position(), queued.blockers());

@@ -7,6 +7,7 @@ import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
@@ -76,7 +77,7 @@ final class ReferenceCaching {
     boolean handOver(ReferenceLease lease, String label) {
         ReferenceOwner owner =
                 label.isEmpty() ? lease.owner() : new ReferenceOwner(lease.id().session(), label, 0);
-        ReferenceLease adopted = lease.with(owner, Caching.NONE);
+        ReferenceLease adopted = lease.with(owner, Caching.NONE).releasing(ReleaseMode.SYNC, 0);
         if (!owner.equals(lease.owner()) && (!isUnadopted(lease) || meetsAnother(adopted))) {
             return false;
         }

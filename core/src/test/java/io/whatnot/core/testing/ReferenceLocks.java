@@ -10,6 +10,7 @@ import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
@@ -143,6 +144,9 @@ final class ReferenceLocks {
         if (!graph().mustWait(asked)) {
             model.namespaces.createIfMissing(asked.namespace());
             Result granted = grant(asked);
+            if (acquire.asyncRelease() && !acquire.isClaim()) {
+                granted = model.deferrals.makeAsync(asked.id());
+            }
             grantAll();
             return granted;
         }
@@ -155,7 +159,7 @@ final class ReferenceLocks {
         }
         for (Target target : asked.targets()) {
             if (countWaitingAt(asked.namespace(), target) >= model.limits.waitersMax()) {
-                return refused(ErrorCode.TOO_MANY_WAITERS);
+                return model.deferrals.orDeferral(request, refused(ErrorCode.TOO_MANY_WAITERS), holdersInTheWay(asked));
             }
         }
         if (model.level() >= 3 && isInDeadlock(graph(), asked)) {
@@ -213,7 +217,9 @@ final class ReferenceLocks {
                 model.now + ttlMillis,
                 lease.sinceMillis(),
                 lease.label(),
-                lease.caching());
+                lease.caching(),
+                lease.release(),
+                lease.recalledMillis());
         replace(lease, renewed);
         return renewed;
     }
@@ -294,7 +300,9 @@ final class ReferenceLocks {
                 request.ttlMillis() == 0 ? 0 : model.now + request.ttlMillis(),
                 model.now,
                 request.label(),
-                caching);
+                caching,
+                ReleaseMode.SYNC,
+                0);
         leases.add(lease);
         graph = null;
         model.event(lease, Change.LOCKED, Cause.REQUEST);
@@ -398,6 +406,12 @@ final class ReferenceLocks {
     }
 
     void timeOut(ReferenceRequest request) {
+        long extendedMillis = model.deferrals.extendedDeadline(request, inTheWay(request));
+        if (extendedMillis != 0) {
+            waiting.set(waiting.indexOf(request), request.until(extendedMillis));
+            graph = null;
+            return;
+        }
         fail(request, refused(ErrorCode.LOCK_TIMEOUT, blocked(request)));
         grantAll();
     }

@@ -49,6 +49,7 @@ public final class ReferenceModel {
     final ReferenceTransactions transactions = new ReferenceTransactions(this);
     final ReferenceLocks locks = new ReferenceLocks(this);
     final ReferenceCaching caching = new ReferenceCaching(this);
+    final ReferenceDeferrals deferrals = new ReferenceDeferrals(this);
     final ReferencePools pools = new ReferencePools(this);
     final ReferencePruning pruning = new ReferencePruning(this);
     final ReferenceRecovery recovery = new ReferenceRecovery(this);
@@ -233,6 +234,10 @@ public final class ReferenceModel {
         if (before != null) {
             return before;
         }
+        if (request.after() >= Math.max(1, session.mark)
+                && session.answers.stream().noneMatch(kept -> kept.sequence() == request.after())) {
+            return refused(ErrorCode.UNAVAILABLE);
+        }
         if (session.answers.size() >= limits.answersMax() && !isFreeing(request)) {
             return refused(ErrorCode.RESOURCE_EXHAUSTED);
         }
@@ -240,7 +245,11 @@ public final class ReferenceModel {
             return recovery.refusal();
         }
         Result result = execute(session, request);
-        boolean forNow = result instanceof Refused refused && refused.code() == ErrorCode.RECOVERING;
+        if (result instanceof Refused refused && refused.detail() instanceof Result.Detail.Blocked blocked) {
+            result = deferrals.orDeferral(request, refused, blocked.blockers());
+        }
+        boolean forNow = result instanceof Refused refused
+                && (refused.code() == ErrorCode.RECOVERING || refused.code() == ErrorCode.UNAVAILABLE);
         if (!(result instanceof Result.Granted) && !(result instanceof Result.Queued) && !forNow) {
             session.keep(request.sequence(), result); // of no use, but no harm, if the command has ended the session
         }
@@ -267,6 +276,9 @@ public final class ReferenceModel {
             return refuseAbove();
         }
         if (command instanceof LeaseCommand.Acquire acquire && acquire.isClaim() && level() < 4) {
+            return refuseAbove();
+        }
+        if (command instanceof LeaseCommand.Acquire acquire && acquire.asyncRelease() && level() < 16) {
             return refuseAbove();
         }
         if (ReferenceCaching.isAboutCaching(command) && level() < 12) {

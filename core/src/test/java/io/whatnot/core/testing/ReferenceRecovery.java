@@ -12,6 +12,7 @@ import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.ReleaseMode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
@@ -356,7 +357,9 @@ final class ReferenceRecovery {
                 asked.ttlMillis() == 0 ? 0 : model.now + asked.ttlMillis(),
                 model.now,
                 asked.label(),
-                Caching.NONE);
+                Caching.NONE,
+                ReleaseMode.SYNC,
+                0);
         model.locks.add(lease);
         noteLeaseTtl(asked.ttlMillis());
         model.event(lease, Change.LOCKED, Cause.REQUEST);

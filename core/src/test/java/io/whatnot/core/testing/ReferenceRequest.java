@@ -20,4 +20,8 @@ record ReferenceRequest(
     static ReferenceRequest ofChange(LeaseId id, String namespace, List<Target> targets, ReferenceOwner owner) {
         return new ReferenceRequest(id, namespace, targets, owner, 0, 0, 0, "", false);
     }
+
+    ReferenceRequest until(long deadline) {
+        return new ReferenceRequest(id, namespace, targets, owner, ttlMillis, sinceMillis, deadline, label, cached);
+    }
 }

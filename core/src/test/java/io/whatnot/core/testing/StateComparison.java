@@ -191,7 +191,9 @@ public final class StateComparison {
                 lease.deadlineMillis(),
                 lease.sinceMillis(),
                 lease.label(),
-                lease.caching());
+                lease.caching(),
+                lease.release(),
+                lease.recalledMillis());
     }
 
     private static ReferenceRequest words(WaitingRequest request) {

@@ -115,6 +115,8 @@ public final class Workload {
     /** Null if no client caches leases. */
     private @Nullable CachingRequests caching;
 
+    private @Nullable SplittableRandom asyncReleases;
+
     private final List<Client> clients = new ArrayList<>();
     private final List<Long> secrets = new ArrayList<>();
     private long timeMillis;
@@ -149,6 +151,13 @@ public final class Workload {
         return workload;
     }
 
+    /** The same, by clients that also don't wait for most releases. */
+    public static Workload withAsyncReleases(long seed) {
+        Workload workload = withCachedLeases(seed);
+        workload.asyncReleases = workload.random.split();
+        return workload;
+    }
+
     /** The limits to start with. */
     public Limits limits() {
         return limits;
@@ -162,7 +171,7 @@ public final class Workload {
             requests.add(clusters());
         }
         for (int i = 0; i < count; i++) {
-            requests.add(request());
+            requests.add(asyncReleases == null ? request() : releasingAsync(request(), asyncReleases));
         }
         timeMillis += oneIn(3) ? 0 : random.nextLong(stepMillis + 1);
         if (recovering && oneIn(8)) {
@@ -175,6 +184,32 @@ public final class Workload {
                 Math.max(0, timeMillis - (oneIn(16) ? random.nextInt(1_000) : 0)),
                 requests,
                 oneIn(200) ? anyLevel() : needsNewestLevel() ? FeatureLevel.NEWEST : 0);
+    }
+
+    /** Any request may follow a recent one, or claim to have been deferred. */
+    private Request releasingAsync(Request plain, SplittableRandom dice) {
+        Command command = plain.command() instanceof LeaseCommand.Acquire it && dice.nextInt(5) != 0
+                ? new LeaseCommand.Acquire(
+                        it.namespace(),
+                        it.targets(),
+                        it.ttlMillis(),
+                        it.waitMillis(),
+                        it.label(),
+                        it.cached(),
+                        it.copyOf(),
+                        true)
+                : plain.command();
+        long after = dice.nextInt(12) == 0 ? Math.max(0, plain.sequence() - dice.nextInt(1, 4)) : 0;
+        long deferredMillis = dice.nextInt(4) == 0 ? Math.max(0, timeMillis - dice.nextLong(4 * stepMillis)) : 0;
+        return new Request(
+                plain.session(),
+                plain.sequence(),
+                plain.mark(),
+                plain.ended(),
+                plain.owner(),
+                command,
+                after,
+                deferredMillis);
     }
 
     /** Clients that cache leases sometimes begin in a cluster that refuses them. */

@@ -189,6 +189,8 @@ final class Line {
             case "tries" -> new LeaseCommand.Acquire(NAMESPACE, targets(), number("for", 0), 0, label());
             case "caches" ->
                 new LeaseCommand.Acquire(NAMESPACE, targets(), 0, number("waiting", WAIT), label(), true, 0);
+            case "locks-async" ->
+                new LeaseCommand.Acquire(NAMESPACE, targets(), 0, number("waiting", WAIT), label(), false, 0, true);
             case "adopts" -> new LeaseCommand.Adopt(sequence(words.get(2)));
             case "copies" ->
                 new LeaseCommand.Acquire(NAMESPACE, targets(), 0, 0, label(), false, sequence(words.get(2)));

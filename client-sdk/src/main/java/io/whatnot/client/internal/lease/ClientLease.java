@@ -342,7 +342,7 @@ public sealed class ClientLease extends HeldLease permits ClientClaim {
                 become(State.RELEASED);
                 // While its owner waits, another request could be refused as a deadlock through this lease, without a
                 // recall.
-                boolean isAsync = mayReleaseAsync && !keeper.owners().isAsking(owner);
+                boolean isAsync = mayReleaseAsync && !keeper.mayBeWaiting(owner);
                 isReleasedAsync = sendRelease(isAsync, () -> context.lock().later(() -> released.complete(null)));
                 observer.ended(null);
             }

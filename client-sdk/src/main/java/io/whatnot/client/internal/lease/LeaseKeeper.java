@@ -72,6 +72,12 @@ public final class LeaseKeeper {
         return owners;
     }
 
+    /** Whether the cluster may have a waiting request of this owner. */
+    boolean mayBeWaiting(String label) {
+        OwnerState owner = owners.find(label);
+        return (owner != null && owner.isAsking()) || cancels.hasAnyOf(label);
+    }
+
     /** What the application has got for the leases. It knows nothing of idle cached ones. */
     private static List<LeaseContext> shown(Collection<ClientLease> some) {
         return some.stream()

@@ -41,11 +41,6 @@ public final class OwnerState {
         public @Nullable OwnerState find(String label) {
             return byLabel.get(label);
         }
-
-        boolean isAsking(String label) {
-            OwnerState owner = find(label);
-            return owner != null && owner.isAsking();
-        }
     }
 
     public final String label;

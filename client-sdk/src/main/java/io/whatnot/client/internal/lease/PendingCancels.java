@@ -33,6 +33,10 @@ final class PendingCancels {
         return pending == null;
     }
 
+    boolean hasAnyOf(String owner) {
+        return byOwner.containsKey(owner);
+    }
+
     /** Forgets a ticket, whether it was cancelled or held back. */
     void remove(LeaseTicket ticket) {
         OfOwner pending = byOwner.get(ticket.owner());

@@ -68,7 +68,7 @@ final class Recalls {
         Lease recalled = state.locks.recall(Objects.requireNonNull(state.locks.lease(id)));
         step.worked(recalled.targets());
         if (RecoveryRules.isUsable(state, id)) { // the push would also confirm the grant
-            step.push(id, Leases.granted(recalled));
+            step.push(id, recalled.granted());
         }
     }
 

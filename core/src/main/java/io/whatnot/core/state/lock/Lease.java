@@ -3,7 +3,9 @@ package io.whatnot.core.state.lock;
 import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.ReleaseMode;
+import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.model.Token;
 import java.util.List;
 
 /**
@@ -115,6 +117,12 @@ public record Lease(
                 caching,
                 release,
                 recalledMillis);
+    }
+
+    /** The answer that tells its holder of it. */
+    public Result granted() {
+        return new Result.Granted(
+                id, new Token(token), deadlineMillis, targets.get(0).pool(), caching, release);
     }
 
     /** Whether it still has the owner that a cached lease gets with its grant. */

@@ -65,18 +65,16 @@ public final class Deferrals {
      * Extends a short wait that would time out although its blockers may be closed. The request keeps its place in the queue. Each
      * extension doubles the time since the recall, so a silent holder causes few of them.
      *
-     * @return false if the wait must time out now
+     * @return the new deadline; 0 if the wait must time out now
      */
-    static boolean extend(Step step, WaitingRequest waiting, List<Blocker> blockers) {
+    static long extendedDeadline(Step step, WaitingRequest waiting, List<Blocker> blockers) {
         List<Lease> recalled = recallIfInDoubt(step, blockers, waiting.sinceMillis());
         if (recalled.isEmpty()) {
-            return false;
+            return 0;
         }
         long millis =
                 Math.max(EXTENSION_MILLIS_MIN, step.now() - recalled.getFirst().recalledMillis());
-        long deadlineMillis = Math.min(step.now() + millis, waiting.sinceMillis() + MILLIS_MAX);
-        step.state.addDeadline(Leases.deadlineOf(step.state.locks.extend(waiting, deadlineMillis)));
-        return true;
+        return Math.min(step.now() + millis, waiting.sinceMillis() + MILLIS_MAX);
     }
 
     /** Recalls the blockers that may be closed, and returns them. Returns none if any blocker justifies a refusal. */
@@ -113,7 +111,7 @@ public final class Deferrals {
         }
         Lease recalled = lease.releasing(ReleaseMode.RECALLED, step.now());
         step.state.locks.grant(recalled);
-        step.push(lease.id(), Leases.granted(recalled));
+        step.push(lease.id(), recalled.granted());
         return recalled;
     }
 }

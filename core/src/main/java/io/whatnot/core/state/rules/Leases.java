@@ -13,7 +13,6 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Target;
-import io.whatnot.core.model.Token;
 import io.whatnot.core.model.WaitOutcome;
 import io.whatnot.core.state.Deadline;
 import io.whatnot.core.state.State;
@@ -50,7 +49,7 @@ public final class Leases {
         Lease lease = state.locks.lease(id);
         if (lease != null) {
             // During recovery, confirm only reclaimed leases: a later grant may have been lost.
-            return RecoveryRules.isUsable(state, id) ? granted(lease) : state.recoveringRefusal();
+            return RecoveryRules.isUsable(state, id) ? lease.granted() : state.recoveringRefusal();
         }
         WaitingRequest waiting = state.locks.waiting(id);
         return waiting == null ? null : queued(state, waiting);
@@ -134,7 +133,7 @@ public final class Leases {
             state.addDeadline(deadlineOf(lease));
         }
         step.lock(lease, Change.LOCKED, Cause.REQUEST, actor(state, request.id().session()));
-        return granted(lease);
+        return lease.granted();
     }
 
     /** Restores a lost lease with its original token. */
@@ -299,7 +298,9 @@ public final class Leases {
             return;
         }
         Detail.Blocked blocked = blocked(step.state, waiting);
-        if (Deferrals.extend(step, waiting, blocked.blockers())) {
+        long extendedMillis = Deferrals.extendedDeadline(step, waiting, blocked.blockers());
+        if (extendedMillis != 0) {
+            step.state.addDeadline(deadlineOf(step.state.locks.extend(waiting, extendedMillis)));
             return;
         }
         Refused timeout = new Refused(
@@ -329,16 +330,6 @@ public final class Leases {
             freed.add(new Freed(namespace, target, elsewhere, after));
         }
         return freed;
-    }
-
-    public static Result granted(Lease lease) {
-        return new Result.Granted(
-                lease.id(),
-                new Token(lease.token()),
-                lease.deadlineMillis(),
-                lease.targets().get(0).pool(),
-                lease.caching(),
-                lease.release());
     }
 
     public static Result queued(State state, WaitingRequest waiting) {
