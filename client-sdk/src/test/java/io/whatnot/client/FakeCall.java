@@ -18,6 +18,7 @@ import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.queries.Queries;
+import io.whatnot.core.state.rules.Deferrals;
 import io.whatnot.core.state.session.Session;
 import java.util.List;
 import java.util.function.Consumer;
@@ -170,8 +171,17 @@ public final class FakeCall {
             answer.accept(result);
             return result;
         }
+        return carryOut(request, answer);
+    }
+
+    private Result carryOut(Request request, Consumer<Result> answer) {
         Applied applied = node.cluster().apply(request);
         Result result = applied.results().get(0);
+        if (Deferrals.isDeferral(result)) {
+            node.cluster().defer(() -> carryOut(request.deferredAt(applied.timeMillis()), answer));
+            node.cluster().push(applied.pushes());
+            return result;
+        }
         if (result instanceof Result.Opened opened) {
             connection.attached.add(opened.session());
         }
@@ -180,6 +190,7 @@ public final class FakeCall {
         }
         answer.accept(result);
         node.cluster().push(applied.pushes());
+        node.cluster().repeatDeferred();
         return result;
     }
 

@@ -51,6 +51,7 @@ public final class FakeCluster implements Wire {
     private double rate = 1;
     private boolean pushesHeldBack;
     private final List<Applied.Push> heldBack = new ArrayList<>();
+    private final List<Runnable> deferred = new ArrayList<>();
 
     /** A cluster with a node at each endpoint; the first leads. */
     public FakeCluster(String... endpoints) {
@@ -177,6 +178,17 @@ public final class FakeCluster implements Wire {
         return machine.apply(new Entry(timeMillis(), Arrays.asList(requests)));
     }
 
+    /** Holds a deferred request, as a leader does, until another request is applied or time passes. */
+    void defer(Runnable repeat) {
+        deferred.add(repeat);
+    }
+
+    void repeatDeferred() {
+        List<Runnable> all = List.copyOf(deferred);
+        deferred.clear();
+        all.forEach(Runnable::run);
+    }
+
     /** Lets all nodes tell what is to be told unasked. */
     void push(List<Applied.Push> pushes) {
         if (pushesHeldBack) {
@@ -244,6 +256,7 @@ public final class FakeCluster implements Wire {
         if (leader != null && state().nextDeadlineMillis() <= timeMillis()) {
             push(apply().pushes());
         }
+        repeatDeferred();
     }
 
     // ---- the wire

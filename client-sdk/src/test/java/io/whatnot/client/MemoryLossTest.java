@@ -67,6 +67,30 @@ final class MemoryLossTest {
     }
 
     @Test
+    void aClientThatWakesUpReclaimsNoSessionThatMayHaveEnded() {
+        LeaseContext lease = ns.lease("/x").acquireAsync().join();
+        cluster.clock.setWallClockOn(11_000);
+
+        loseEverything();
+
+        assertThat(lease.lost()).isCompletedWithValue(LossReason.UNPROVEN);
+        assertThat(cluster.leases()).isEmpty();
+    }
+
+    @Test
+    void aClientThatWakesUpReclaimsNoLeaseThatMayHaveExpired() {
+        LeaseContext lasting = ns.lease("/x").acquireAsync().join();
+        LeaseContext timed =
+                ns.lease("/y").ttl(Duration.ofSeconds(2)).acquireAsync().join();
+        cluster.clock.setWallClockOn(3_000);
+
+        loseEverything();
+
+        assertThat(timed.lost()).isCompletedWithValue(LossReason.UNPROVEN);
+        assertThat(cluster.leases()).containsExactly(lasting.id());
+    }
+
+    @Test
     void whoseSessionEndedBeforeTheClusterWasBackIsToldOfTheLossToo() {
         LeaseContext lease = ns.lease("/x").acquireAsync().join();
         cluster.nodes().forEach(FakeNode::isNowhere);

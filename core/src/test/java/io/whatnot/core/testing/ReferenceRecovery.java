@@ -306,7 +306,7 @@ final class ReferenceRecovery {
             reclaimed.add(id);
             lease = model.locks.renewed(lease, lease.ttlMillis());
         }
-        if (model.level() >= 12) {
+        if (model.level() >= 12 && lease.owner().equals(ReferenceCaching.ownerOf(id))) {
             model.caching.handOver(lease, held.owner());
         }
         return new Result.ReclaimedLease(held.sequence(), true, lease.deadlineMillis());

@@ -193,6 +193,14 @@ public sealed class ClientLease extends HeldLease permits ClientClaim {
         }
     }
 
+    /** The cluster has lost its state. Requires the client lock. */
+    void prepareReclaim() {
+        mayReleaseAsync = false; // a lease that the cluster grants again is an ordinary one
+        if (nanosToDeadline() <= 0) {
+            lose(LossReason.UNPROVEN); // the cluster may have ended it, and forgotten that
+        }
+    }
+
     /** Describes the lease for a reclaim in a new epoch. */
     SessionCommand.Held held() {
         return new SessionCommand.Held(
@@ -324,15 +332,10 @@ public sealed class ClientLease extends HeldLease permits ClientClaim {
 
     /** The cluster asks whether this lease is still open. It may ask more than once. Requires the client lock. */
     void confirm() {
-        keepReleaseSync();
+        mayReleaseAsync = false;
         if (state == State.HELD) {
             handTo(Owners.FRESH, () -> {});
         }
-    }
-
-    /** Makes {@code close} wait for the release. Requires the client lock. */
-    void keepReleaseSync() {
-        mayReleaseAsync = false;
     }
 
     @Override

@@ -132,6 +132,8 @@ public final class LeaseKeeper {
                     lease.observer().recalled();
                 } else if (lease != null && granted.release() == ReleaseMode.RECALLED) {
                     lease.confirm();
+                } else if (granted.release() == ReleaseMode.RECALLED) {
+                    sessions.answerRecall(session, sequence);
                 }
             }
         }
@@ -143,7 +145,7 @@ public final class LeaseKeeper {
 
         @Override
         public void reclaiming() {
-            leases.values().forEach(ClientLease::keepReleaseSync); // as a lease is that the cluster grants again
+            List.copyOf(leases.values()).forEach(ClientLease::prepareReclaim);
             cache.giveUpCaching();
         }
 

@@ -68,6 +68,10 @@ final class PendingWrites {
                 }));
     }
 
+    boolean holdsBackReleaseOf(LeaseId lease) {
+        return behindReleases.containsKey(lease);
+    }
+
     /** If the release of one of these leases waits, returns true, and runs {@code send} after it. Such a write must fail. */
     boolean putBehindRelease(List<LeaseId> leases, Runnable send) {
         for (LeaseId lease : leases) {

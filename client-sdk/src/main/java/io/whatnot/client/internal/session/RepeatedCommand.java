@@ -8,6 +8,9 @@ import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Transaction;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +50,7 @@ final class RepeatedCommand implements CallHandler {
 
     /** Sends the command; if it names leases, only in their session. */
     void send() {
-        if (keeper.writes.putBehindRelease(leases.ids(), this::send)) {
+        if (keeper.writes.putBehindRelease(namedOrCompared(), this::send)) {
             return;
         }
         ClientSession session = keeper.current();
@@ -66,6 +69,19 @@ final class RepeatedCommand implements CallHandler {
         } else {
             keeper.sendIn(Objects.requireNonNull(session), next.owner(), next.command(), deadlines, this);
         }
+    }
+
+    private List<LeaseId> namedOrCompared() {
+        if (!(command instanceof Transaction transaction)) {
+            return leases.ids();
+        }
+        List<LeaseId> all = new ArrayList<>(leases.ids());
+        for (Transaction.Compare compare : transaction.compares()) {
+            if (compare instanceof Transaction.Compare.Held held) {
+                all.add(held.lease());
+            }
+        }
+        return all;
     }
 
     /** A server would say the same. */

@@ -266,6 +266,16 @@ public final class SessionKeeper {
         return sendIn(session, owner, new LeaseCommand.Release(sequence), Deadlines.NONE, CallHandler.whenDone(done));
     }
 
+    /**
+     * Answers the recall of a lease that the client has given up. Usually its release is the answer. But if that waits for a write, which
+     * the cluster may have deferred because of this very lease, the client adopts the lease.
+     */
+    public void answerRecall(ClientSession session, long sequence) {
+        if (writes.holdsBackReleaseOf(new LeaseId(session.id(), sequence))) {
+            sendIn(session, "", new LeaseCommand.Adopt(sequence), Deadlines.NONE, CallHandler.whenDone(() -> {}));
+        }
+    }
+
     /** Makes the application wait for all later releases. Runs the task when the earlier ones are confirmed. */
     public void stopAsyncReleases(Runnable confirmed) {
         awaitsAllReleases = true;
@@ -491,6 +501,10 @@ public final class SessionKeeper {
         if (session == null
                 || session.state() == State.OPENING
                 || epoch <= (reclaiming == null ? session.epoch() : reclaiming.epoch)) {
+            return;
+        }
+        if (session.aliveUntilNanos() - leaseNanos() <= 0) {
+            unproven(session); // as after a pause. The cluster may have ended it, and forgotten that
             return;
         }
         if (reclaiming != null) {

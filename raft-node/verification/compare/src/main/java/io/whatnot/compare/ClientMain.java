@@ -116,6 +116,7 @@ public final class ClientMain {
             case TURNS_CACHED -> LockLoads.turns(whatnot(2)::cachedMutex, folder);
             case HAND_OVERS, NEW_HAND_OVERS ->
                 LockLoads.handOvers(connect(Clients.NODES, folder)::contendedMutex, folder, workers);
+            case REFUSALS -> LockLoads.refusals(whatnot(2), folder, workers);
             case PUTS_1, PUTS_64, PUTS_256 ->
                 ElementLoads.puts(connect(Math.min(workers, Clients.NODES), folder), folder, workers);
             case READS -> ElementLoads.reads(connect(Clients.NODES, folder), folder, workers);

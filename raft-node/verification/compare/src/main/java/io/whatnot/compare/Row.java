@@ -69,6 +69,7 @@ enum Row {
     TURNS("locks per second of two clients in strict turns", 1, WHATNOT),
     TURNS_CACHED("the same, cached", 1, WHATNOT),
     HAND_OVERS("hand-overs of one lock per second", 64),
+    REFUSALS("refusals of `tryAcquire` per second", 16, WHATNOT),
     NEW_HAND_OVERS("hand-overs per second, 20 s after the start", 64),
     FIRST_LOCKS("lock and release, per second, in the first 20 s of a new cluster", 1, WHATNOT, ETCD, ZOOKEEPER),
     WARM_UP("seconds until a new cluster has 80 % of its rate of locks (lower is better)", 64),
@@ -120,7 +121,7 @@ enum Row {
                     case OWN_PATHS_CACHED, ELASTIC_64 -> 40;
                     case MIX_3_1 -> 30;
                     case UPDATE, THREADS_256, VIRTUAL_256 -> 15;
-                    case HAND_OVERS, CACHEABLE, CACHEABLE_COPY, MIX_12_1, LOADS, READERS_10 -> 6;
+                    case HAND_OVERS, REFUSALS, CACHEABLE, CACHEABLE_COPY, MIX_12_1, LOADS, READERS_10 -> 6;
                     default -> 0;
                 });
     }

@@ -12,6 +12,7 @@
  * <h2>The locks</h2>
  *
  * <ul>
+ *   <li>Whatnot's {@code close()} does not wait for the release. So each turn ends with a wait for all releases, and that time counts.
  *   <li>Elastic instances use {@code lease(path)}. Three of them run with Java's default flags, and the workers are in
  *       a follower.
  *   <li>etcd's lock service is called through jetcd.

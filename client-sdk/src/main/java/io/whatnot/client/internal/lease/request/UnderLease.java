@@ -47,8 +47,12 @@ final class UnderLease {
             LeaseContext lease, ClientFuture<T> result, T value, @Nullable Throwable thrown) {
         try {
             HeldLease held = (HeldLease) lease;
-            ClientFuture.of(held.closeAsync(), held.context.callbacks())
-                    .whenComplete((done, never) -> result.settle(value, thrown));
+            CompletableFuture<Void> closed = held.closeAsync();
+            if (closed.isDone()) {
+                result.settle(value, thrown);
+            } else {
+                ClientFuture.of(closed, held.context.callbacks()).whenComplete((_, _) -> result.settle(value, thrown));
+            }
         } catch (RuntimeException | Error e) { // for example out of memory; the release itself is retried
             result.settle(value, thrown == null ? e : thrown);
         }

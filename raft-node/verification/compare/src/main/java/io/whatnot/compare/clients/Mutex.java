@@ -10,6 +10,9 @@ public interface Mutex {
     /** Waits for the lock, runs the body, and releases the lock. Different workers are different owners. */
     CompletableFuture<?> withLock(int worker, Runnable body) throws Exception;
 
+    /** Returns when the system has confirmed all releases of this client. Only Whatnot may not have by the end of {@link #withLock}. */
+    default void awaitReleases() throws InterruptedException {}
+
     /** A lock that belongs to the calling thread. Each of its workers needs a thread. */
     @FunctionalInterface
     interface Blocking extends Mutex {

@@ -6,6 +6,7 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
+import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Value;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,20 +57,43 @@ public final class WhatnotClients implements Clients {
     @Override
     public Mutex mutex(int client, String path) {
         Namespace namespace = namespace(client);
-        return (worker, body) -> namespace.lease(path).acquireAsync().thenCompose(lease -> {
-            body.run();
-            return lease.releaseAsync();
-        });
-    }
+        return new Mutex() {
+            @Override
+            public CompletableFuture<?> withLock(int worker, Runnable body) {
+                return namespace.lease(path).composeAsync(_ -> {
+                    body.run();
+                    return DONE;
+                });
+            }
 
-    @SuppressWarnings("try")
-    public Mutex.Blocking blockingMutex(int client, String path) {
-        Namespace namespace = namespace(client);
-        return body -> {
-            try (LeaseContext lease = namespace.lease(path).acquire()) {
-                body.run();
+            @Override
+            public void awaitReleases() throws InterruptedException {
+                WhatnotClients.awaitReleases(namespace);
             }
         };
+    }
+
+    public Mutex.Blocking blockingMutex(int client, String path) {
+        Namespace namespace = namespace(client);
+        return new Mutex.Blocking() {
+            @Override
+            @SuppressWarnings("try")
+            public void run(Runnable body) throws InterruptedException {
+                try (LeaseContext lease = namespace.lease(path).acquire()) {
+                    body.run();
+                }
+            }
+
+            @Override
+            public void awaitReleases() throws InterruptedException {
+                WhatnotClients.awaitReleases(namespace);
+            }
+        };
+    }
+
+    /** A listing of locks takes effect after its client's releases. */
+    private static void awaitReleases(Namespace namespace) throws InterruptedException {
+        namespace.locks("/", Scope.ELEMENT);
     }
 
     @SuppressWarnings("try")

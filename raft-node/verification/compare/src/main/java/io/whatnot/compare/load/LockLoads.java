@@ -1,8 +1,13 @@
 package io.whatnot.compare.load;
 
+import io.whatnot.client.LeaseRequest;
 import io.whatnot.compare.clients.Clients;
 import io.whatnot.compare.clients.Mutex;
+import io.whatnot.compare.clients.WhatnotClients;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /** Workloads that take locks and release them at once. The folder of their paths must exist. */
 public final class LockLoads {
@@ -24,12 +29,14 @@ public final class LockLoads {
     public static Load separate(Mutexes kind, String folder, int workers) throws Exception {
         Mutex[] mutexes = new Mutex[workers];
         Rate.Operation lock = onSeparatePaths(kind, folder, mutexes);
-        return rate(mutexes[0], workers, lock);
+        return rate(List.of(mutexes), workers, lock);
     }
 
     /** The same for a blocking kind of lock, with a virtual thread for each worker. */
     public static Load separateInVirtualThreads(Mutexes kind, String folder, int workers) throws Exception {
-        return Rate.ofThreads(workers, onSeparatePaths(kind, folder, new Mutex[workers]), Thread::startVirtualThread);
+        Mutex[] mutexes = new Mutex[workers];
+        Rate.Operation lock = onSeparatePaths(kind, folder, mutexes);
+        return Rate.ofThreads(workers, confirmed(List.of(mutexes), lock), Thread::startVirtualThread);
     }
 
     /** Fills the array with a mutex for each worker. */
@@ -52,7 +59,7 @@ public final class LockLoads {
             mutexes[client] = kind.of(client, path);
         }
         Runnable section = new CriticalSection(path, SLOW_HOLDERS);
-        return rate(mutexes[0], workers, worker -> mutexes[worker % mutexes.length].withLock(worker, section));
+        return rate(List.of(mutexes), workers, worker -> mutexes[worker % mutexes.length].withLock(worker, section));
     }
 
     /** Each client has an equal share of the paths. A worker mostly locks a random path of its client, and else one of another client. */
@@ -67,7 +74,7 @@ public final class LockLoads {
             }
         });
         int share = PATHS / OWN_PATHS_CLIENTS;
-        return rate(mutexes[0][0], workers, worker -> {
+        return rate(Stream.of(mutexes).map(ofClient -> ofClient[0]).toList(), workers, worker -> {
             ThreadLocalRandom random = ThreadLocalRandom.current();
             int client = worker % OWN_PATHS_CLIENTS;
             int offset = random.nextInt(100) < OWN_PERCENT ? random.nextInt(share) : random.nextInt(share, PATHS);
@@ -82,7 +89,7 @@ public final class LockLoads {
         Mutex[] mutexes = {kind.of(0, path), kind.of(1, path)};
         Runnable section = new CriticalSection(path, 0);
         int[] client = {0};
-        return rate(mutexes[0], 1, worker -> {
+        return rate(List.of(mutexes), 1, worker -> {
             client[0] = 1 - client[0];
             return mutexes[client[0]].withLock(worker, section);
         });
@@ -94,8 +101,39 @@ public final class LockLoads {
         return Latency.of(() -> {}, () -> mutex.withLock(0, () -> {}).join());
     }
 
-    private static Load rate(Mutex example, int workers, Rate.Operation operation) {
-        return example instanceof Mutex.Blocking
+    /** All workers try a lock that another client holds. */
+    public static Load refusals(WhatnotClients clients, String folder, int workers) throws InterruptedException {
+        String path = folder + "/held";
+        clients.namespace(0).lease(path).acquire();
+        LeaseRequest request = clients.namespace(1).lease(path);
+        return Rate.ofThreads(workers, _ -> {
+            if (request.tryAcquire().isPresent()) {
+                throw new IllegalStateException(path + " was granted, although it is held.");
+            }
+            return Mutex.DONE;
+        });
+    }
+
+    /** A turn ends only when its releases are confirmed. The first mutexes must belong to all clients. */
+    private static Rate.Operation confirmed(List<Mutex> mutexes, Rate.Operation lock) {
+        return new Rate.Operation() {
+            @Override
+            public CompletableFuture<?> start(int worker) throws Exception {
+                return lock.start(worker);
+            }
+
+            @Override
+            public void finish() throws InterruptedException {
+                for (Mutex mutex : mutexes.subList(0, Math.min(mutexes.size(), OWN_PATHS_CLIENTS))) {
+                    mutex.awaitReleases();
+                }
+            }
+        };
+    }
+
+    private static Load rate(List<Mutex> mutexes, int workers, Rate.Operation lock) {
+        Rate.Operation operation = confirmed(mutexes, lock);
+        return mutexes.getFirst() instanceof Mutex.Blocking
                 ? Rate.ofThreads(workers, operation)
                 : Rate.ofCallbacks(workers, Long.MAX_VALUE, operation);
     }

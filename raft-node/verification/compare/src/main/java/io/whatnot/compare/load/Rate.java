@@ -16,6 +16,9 @@ final class Rate {
     @FunctionalInterface
     interface Operation {
         CompletableFuture<?> start(int worker) throws Exception;
+
+        /** Waits for what the ended operations have left under way. That time counts too. */
+        default void finish() throws InterruptedException {}
     }
 
     private final Operation operation;
@@ -106,6 +109,7 @@ final class Rate {
         boolean ended = working.await(length.toNanos(), TimeUnit.NANOSECONDS);
         stopped = true;
         ended = ended || working.await(END_SECONDS_MAX, TimeUnit.SECONDS);
+        operation.finish();
         double seconds = (System.nanoTime() - start) / 1e9;
         if (failures.get() > 0) {
             throw new IllegalStateException(

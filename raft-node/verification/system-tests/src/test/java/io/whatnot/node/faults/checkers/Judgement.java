@@ -132,10 +132,9 @@ public final class Judgement {
             case "policy", "seek", "touch", "set", "guard" -> prunes.begin(line);
             case "rates", "rated" -> rates.begin(line);
             case "right", "rightful" -> rights.begin(line);
-            case "ephemeral", "pool", "wait" -> {
-                // ephemeral elements must all be gone in the end, whatever was answered; pools may be refused; whoever
-                // waits
-                // is judged while he does
+            case "ephemeral", "pool", "wait", "closed" -> {
+                // Ephemeral elements must all be gone in the end, and pools may be refused.
+                // The clients judge waits and closed leases themselves.
             }
             default -> throw new IllegalArgumentException("no line of a history: " + line);
         }

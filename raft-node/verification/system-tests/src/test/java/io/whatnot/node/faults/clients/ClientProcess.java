@@ -70,6 +70,7 @@ final class ClientProcess {
             }
             begin(new WaitLoad(client, Client.namespace(other), client.name() + "-w1"), 100);
             begin(new ReadElsewhereLoad(client, Client.namespace(other), Client.namespace(watcher)), 100);
+            begin(new CloseAndTellLoad(client, other, Client.namespace(watcher)), 100);
             beginCaching(Client.namespace(cacher), Client.namespace(keeper), Client.namespace(writer));
             begin(new CoherenceLoad(client, Client.namespace(keeper), rows));
             VanishingWriterLoad vanishing = new VanishingWriterLoad(client, Client.namespace(keeper), rows);

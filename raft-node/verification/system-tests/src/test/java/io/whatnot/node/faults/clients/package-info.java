@@ -5,6 +5,8 @@
  * --secure}, their rights also change. {@code --etcd} adds the simulation's etcd clients, over gRPC. All record each
  * request and answer, and checkers compare these histories with the invariants.
  *
+ * <p>One session closes leases, and another at once tries them or writes there (I31).
+ *
  * <p>Each client also keeps a watch, a cache, subscribers of a multiplexer, a kept element, a candidacy and a lease
  * open for its whole life. It tries them after each fault of silence, addresses or credentials, and at the end. Each must work
  * within 30 s, and only the lease may end. Its session has the default ttl, and must outlast the faults of {@code

@@ -9,6 +9,7 @@ import io.whatnot.client.Peers;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.node.faults.clients.Client;
+import io.whatnot.node.faults.clients.CloseAndTellLoad;
 import io.whatnot.node.faults.clients.History;
 import io.whatnot.node.faults.clients.LeaseLoad;
 import io.whatnot.node.faults.clients.ReadElsewhereLoad;
@@ -103,6 +104,14 @@ final class InstanceProcess {
                 if (manager.copies().orElse(0) <= 3) { // only then can this instance know of a commit before the leader
                     atLeader = atLeader != null ? atLeader : client.connect("reader", Duration.ofSeconds(4));
                     new ReadElsewhereLoad(client, namespace, Client.namespace(atLeader)).step(random);
+                }
+                if (atLeader != null) { // either way may be the slower one
+                    boolean closesHere = random.nextBoolean();
+                    new CloseAndTellLoad(
+                                    client,
+                                    closesHere ? manager : atLeader,
+                                    Client.namespace(closesHere ? atLeader : manager))
+                            .step(random);
                 }
                 TimeUnit.MILLISECONDS.sleep(random.nextInt(PAUSE_MILLIS_MAX));
             }
