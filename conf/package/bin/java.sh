@@ -197,17 +197,20 @@ client_jars() (
   done
 )
 
+# Compact object headers make the state about a tenth smaller. An AOT cache works only with the layout for which it was made.
+node_layout=-XX:+UseCompactObjectHeaders
+
 # exec_node CLASS_PATH ARGUMENT...: this process becomes a node. WHATNOT_NODE_OPTS has more options for Java. $archive_flag can have the option for an
-# archive of classes.
+# AOT cache. Java does without that cache if the user's options don't fit it, such as another collector, and that is no error of the node.
 exec_node() {
   jars=$1
   shift
   flags=$(jvm_flags) || exit 1
   memory=$(node_memory "${WHATNOT_NODE_OPTS:-}") || exit 2
   # shellcheck disable=SC2046,SC2086 # flags are words
-  exec "$java" $flags $memory $(compiler_limits "${WHATNOT_NODE_OPTS:-}") $(huge_pages '' "${WHATNOT_NODE_OPTS:-}") \
+  exec "$java" $flags $node_layout $memory $(compiler_limits "${WHATNOT_NODE_OPTS:-}") $(huge_pages '' "${WHATNOT_NODE_OPTS:-}") \
     $(native_trimming "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
-    -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag"} \
+    -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag" "-Xlog:aot*=off,cds*=off"} \
     ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
     ${WHATNOT_NODE_OPTS:-} -cp "$jars" io.whatnot.node.NodeMain "$@"
 }
