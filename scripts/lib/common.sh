@@ -174,6 +174,7 @@ class_data() {
 }
 
 describe_jdk_and_libraries() {
+  echo "$object_layout"
   cat "$jdk_release" 2>/dev/null || jdk_version # the java of a version manager is a script, outside the JDK
   library_jars | tr '\n' '\0' | xargs -0 ls -lL "$java"
 }
@@ -208,7 +209,7 @@ ensure_class_data() {
   ) >"$folder/log" 2>&1 &&
     # Java numbers the classes, each list by itself: without the numbers the two lists can be one.
     sed -E '/ (source|super): /d; s/ id: [0-9]+$//' "$folder/node" "$folder/client" | sort -u >"$folder/classes" &&
-    "$java" $(jvm_flags) -Xshare:dump -XX:SharedClassListFile="$folder/classes" -XX:SharedArchiveFile="$folder/archive" -Xmx256m \
+    "$java" $(jvm_flags) "$object_layout" -Xshare:dump -XX:SharedClassListFile="$folder/classes" -XX:SharedArchiveFile="$folder/archive" -Xmx256m \
       -cp "$(library_jars | paste -sd: -)" >>"$folder/log" 2>&1; then
     mv "$folder/archive" "$archive"
     rm -rf "$folder"

@@ -197,8 +197,8 @@ client_jars() (
   done
 )
 
-# Compact object headers make the state about a tenth smaller. An AOT cache works only with the layout for which it was made.
-node_layout=-XX:+UseCompactObjectHeaders
+# Compact object headers save up to 8 bytes for each object (JEP 519). An archive of classes works only with the layout for which it was made.
+object_layout=-XX:+UseCompactObjectHeaders
 
 # exec_node CLASS_PATH ARGUMENT...: this process becomes a node. WHATNOT_NODE_OPTS has more options for Java. $archive_flag can have the option for an
 # AOT cache. Java does without that cache if the user's options don't fit it, such as another collector, and that is no error of the node.
@@ -208,7 +208,7 @@ exec_node() {
   flags=$(jvm_flags) || exit 1
   memory=$(node_memory "${WHATNOT_NODE_OPTS:-}") || exit 2
   # shellcheck disable=SC2046,SC2086 # flags are words
-  exec "$java" $flags $node_layout $memory $(compiler_limits "${WHATNOT_NODE_OPTS:-}") $(huge_pages '' "${WHATNOT_NODE_OPTS:-}") \
+  exec "$java" $flags $object_layout $memory $(compiler_limits "${WHATNOT_NODE_OPTS:-}") $(huge_pages '' "${WHATNOT_NODE_OPTS:-}") \
     $(native_trimming "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
     -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag" "-Xlog:aot*=off,cds*=off"} \
     ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
@@ -227,7 +227,7 @@ exec_client() {
     *) compiler='-XX:TieredStopAtLevel=1 -XX:CICompilerCount=1' ;;
   esac
   # shellcheck disable=SC2046,SC2086 # flags are words
-  exec "$java" $flags $(unless_given -Xmx512m -XX:+UseSerialGC "${WHATNOT_CLI_OPTS:-}") $compiler \
+  exec "$java" $flags $object_layout $(unless_given -Xmx512m -XX:+UseSerialGC "${WHATNOT_CLI_OPTS:-}") $compiler \
     ${class_archive:+-Xlog:disable "-Xlog:all=error,cds*=off:stderr" "-XX:SharedArchiveFile=$class_archive"} \
     -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false -Dio.netty.transport.noNative=true ${WHATNOT_CLI_OPTS:-} -cp "$jars" io.whatnot.cli.Whatnot "$@"
 }

@@ -92,8 +92,14 @@ public interface LeaseContext extends AutoCloseable {
     CompletableFuture<Void> releaseAsync();
 
     /**
-     * Releases the lease. Does nothing if it has ended. Waits until the cluster has confirmed it, but not longer than the lease
-     * can last, and not at all in an interrupted thread. Never throws an exception.
+     * Releases the lease. Does nothing if it has ended, and never throws an exception.
+     *
+     * <p>It usually sends the release and returns without waiting for the answer. You can still treat the lease as released: this
+     * client's later requests take effect after the release, and no client's request is refused because of this lease. Another client's
+     * listing of locks can show it for a moment. If that matters, wait for {@link #releaseAsync} instead.
+     *
+     * <p>Some leases wait for the answer, such as a claim, a lease from {@code tryAcquire}, or one that has blocked another request.
+     * That wait is not longer than the lease can last, and an interrupted thread skips it.
      *
      * <p>If a blocking call has taken the lease inside a transaction of Spring, or if this thread has one now, the lease stays held until
      * that has ended. If it is lost before, the commit rolls back and throws {@link LeaseLostException}. {@link

@@ -202,6 +202,21 @@ final class AsyncReleaseTest extends CachingClients {
     }
 
     @Test
+    void anExitingJvmWaitsForTheReleasesAndSoDoesALaterClose() throws InterruptedException {
+        LeaseContext later = granted(ns.lease("/b"));
+        closed("/a");
+
+        Thread hook = Thread.ofPlatform().start(() -> Simulated.exit(client));
+        while (hook.isAlive() && hook.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+
+        assertThat(hook.isAlive()).isTrue();
+        assertCloseWaits(later);
+        hook.join();
+    }
+
+    @Test
     void theNumberOfUnconfirmedReleasesIsBounded() {
         List<LeaseContext> leases = IntStream.range(0, 300)
                 .mapToObj(i -> granted(ns.lease("/" + i)))

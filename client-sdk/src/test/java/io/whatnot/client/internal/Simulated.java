@@ -141,6 +141,11 @@ public final class Simulated {
         return manager(client).requests().forUser(manager(client).requests().command(owner, command, type));
     }
 
+    /** Does what the client's shutdown hook does. */
+    public static void exit(NamespaceManager client) {
+        manager(client).deliverReleases();
+    }
+
     /** Reads what users have only blocking calls for. */
     public static <R extends Result> CompletableFuture<R> read(
             NamespaceManager client, Query query, Consistency consistency, Class<R> type) {
