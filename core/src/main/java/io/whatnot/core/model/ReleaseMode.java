@@ -1,9 +1,6 @@
 package io.whatnot.core.model;
 
-import io.whatnot.core.annotation.Internal;
-
 /** Whether the holder of a lease may tell its application that the lease is closed before the cluster has applied the release. */
-@Internal
 public enum ReleaseMode {
     /** The holder waits for the release. So while the cluster has the lease, the application has not finished closing it. */
     SYNC,

@@ -65,7 +65,7 @@ final class ExtremeValuesTest {
                     + " slots: 1 } }",
             "session: ID sequence: 9 renew { lease: 2 ttl: 10000 }",
             "session: ID sequence: 9 adopt { lease: 2 }",
-            "session: ID sequence: 9 release { lease: 2 }",
+            "session: ID sequence: 9 after: 1 deferred_at: 1 release { lease: 2 }",
             "session: ID sequence: 9 cancel { request: 2 }",
             "session: ID sequence: 9 create_pool { namespace: 'n' path: '/p' size: 3 lease: 2 }",
             "session: ID sequence: 9 resize_pool { namespace: 'n' path: '/pool' size: 3 lease: 2 }",
