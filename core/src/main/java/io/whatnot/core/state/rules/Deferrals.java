@@ -92,7 +92,7 @@ public final class Deferrals {
             }
         }
         inDoubt.replaceAll(lease -> recall(step, lease));
-        return inDoubt;
+        return List.copyOf(inDoubt);
     }
 
     private static boolean mayBeClosed(State state, Lease lease, long firstMillis) {
