@@ -70,7 +70,11 @@ final class AsyncReleaseTest extends CachingClients {
     void soDoesUnlock() {
         Lock lock = ns.lock("/a");
         lock.lock();
-        lock.unlock();
+        try {
+            assertThat(releases).isEmpty();
+        } finally {
+            lock.unlock();
+        }
 
         assertThat(releases).hasSize(1);
     }
