@@ -277,6 +277,20 @@ final class FailoverTest {
     }
 
     @Test
+    void aCallThatTimesOutReportsItsOwnRefusal() {
+        put().join();
+        for (FakeNode node : cluster.nodes()) {
+            node.every(FakeCall.aCommand(), call -> call.refuse(ErrorCode.UNAVAILABLE, "no writes"));
+            node.every(FakeCall.aRead(), call -> call.refuse(ErrorCode.UNAVAILABLE, "no reads"));
+        }
+        CompletableFuture<?> put = put();
+        CompletableFuture<?> get = ns.getAsync("/x", Consistency.LINEARIZABLE);
+        cluster.clock.passMillis(5_100);
+        assertThat(UnknownOutcomeTest.failure(put)).hasMessageContaining("no writes");
+        assertThat(UnknownOutcomeTest.failure(get)).hasMessageContaining("no reads");
+    }
+
+    @Test
     void nodesThatAreDownAreTriedAgainButNotWithoutPause() {
         cluster.nodes().forEach(FakeNode::cannotBeReached);
         put();

@@ -331,7 +331,7 @@ public final class ClientManager implements NamespaceManager {
     /** The JVM exits. Waits briefly for the releases that are under way, and makes the application wait for all later ones. */
     void deliverReleases() {
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
-        lock.run(() -> keeper.stopAsyncReleases(() -> lock.later(() -> confirmed.complete(null))));
+        lock.run(() -> keeper.releases().stopAsync(() -> lock.later(() -> confirmed.complete(null))));
         try {
             confirmed.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

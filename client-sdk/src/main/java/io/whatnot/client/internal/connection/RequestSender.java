@@ -406,8 +406,8 @@ public final class RequestSender {
     }
 
     private String whyUnanswered(PendingCall call) {
-        if (connections.isServed()
-                && call.lastRefusal != null) { // the connection forgets it when it serves another call
+        // The connection knows only the last refusal of any call, and forgets it when it serves one.
+        if (connections.isReached() && call.lastRefusal != null) {
             return call.lastRefusal.message();
         }
         ControlConnection to = connections.open();

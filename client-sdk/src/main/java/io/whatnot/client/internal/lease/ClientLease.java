@@ -355,7 +355,7 @@ public sealed class ClientLease extends HeldLease permits ClientClaim {
 
     /** Returns whether the application need not wait for it. */
     private boolean sendRelease(boolean mayBeAsync, Runnable done) {
-        return keeper.sessions().sendRelease(session, owner, sequence(), mayBeAsync, () -> {
+        return keeper.sessions().releases().send(session, owner, sequence(), mayBeAsync, () -> {
             session.buried(sequence());
             keeper.capacity().free(targets().size());
             done.run();

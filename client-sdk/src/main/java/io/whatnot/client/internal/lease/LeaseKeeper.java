@@ -133,7 +133,7 @@ public final class LeaseKeeper {
                 } else if (lease != null && granted.release() == ReleaseMode.RECALLED) {
                     lease.confirm();
                 } else if (granted.release() == ReleaseMode.RECALLED) {
-                    sessions.answerRecall(session, sequence);
+                    sessions.releases().answerRecall(session, sequence);
                 }
             }
         }

@@ -19,8 +19,6 @@ import io.whatnot.client.internal.session.ClientSession.State;
 import io.whatnot.client.internal.session.CommandCall.Binding;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.LeaseCommand;
-import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
@@ -62,6 +60,7 @@ public final class SessionKeeper {
     private final SessionListener listener;
     private final LeaseClock leaseClock;
     private final RequestSender sender;
+    private final ReleaseSender releases = new ReleaseSender(this);
 
     /** The requests that wait to be repeated. They must fail when the client closes, because its timers stop. */
     final Set<Repeats> paused = new LinkedHashSet<>();
@@ -91,7 +90,6 @@ public final class SessionKeeper {
 
     private final RestartableTimer handOverLimit;
     private long endedCount;
-    private boolean awaitsAllReleases;
     private boolean closed;
 
     public SessionKeeper(
@@ -111,6 +109,10 @@ public final class SessionKeeper {
 
     public RequestSender sender() {
         return sender;
+    }
+
+    public ReleaseSender releases() {
+        return releases;
     }
 
     /** Returns the time of the clock by which leases are valid. Needs no lock. */
@@ -235,55 +237,6 @@ public final class SessionKeeper {
     public CommandCall sendIn(
             ClientSession session, String owner, Command command, Deadlines deadlines, CallHandler handler) {
         return submit(session, owner, command, Binding.FAILS, deadlines, handler);
-    }
-
-    /**
-     * Releases a lease of this session, after the writes that may rely on it. The release overtakes other commands. It has no
-     * deadline, because an unused lease must not keep blocking others, and ends only with its session.
-     *
-     * @param mayBeAsync whether other clients can't tell if the application waits for this release
-     * @return whether the application need not wait. It must if the release is not on its way to a leader
-     */
-    public boolean sendRelease(ClientSession session, String owner, long sequence, boolean mayBeAsync, Runnable done) {
-        LeaseId lease = new LeaseId(session.id(), sequence);
-        if (writes.mayRelyOn(lease, owner)) {
-            writes.afterThoseOf(lease, owner, () -> sendRelease(session, owner, sequence, done));
-            return false;
-        }
-        CommandCall release = sendRelease(session, owner, sequence, done);
-        return mayBeAsync
-                && !awaitsAllReleases
-                && release != null
-                && sender.isServed()
-                && session.releases.add(release);
-    }
-
-    private @Nullable CommandCall sendRelease(ClientSession session, String owner, long sequence, Runnable done) {
-        if (!session.isLive()) {
-            done.run();
-            return null;
-        }
-        return sendIn(session, owner, new LeaseCommand.Release(sequence), Deadlines.NONE, CallHandler.whenDone(done));
-    }
-
-    /**
-     * Answers the recall of a lease that the client has given up. Usually its release is the answer. But if that waits for a write, which
-     * the cluster may have deferred because of this very lease, the client adopts the lease.
-     */
-    public void answerRecall(ClientSession session, long sequence) {
-        if (writes.holdsBackReleaseOf(new LeaseId(session.id(), sequence))) {
-            sendIn(session, "", new LeaseCommand.Adopt(sequence), Deadlines.NONE, CallHandler.whenDone(() -> {}));
-        }
-    }
-
-    /** Makes the application wait for all later releases. Runs the task when the earlier ones are confirmed. */
-    public void stopAsyncReleases(Runnable confirmed) {
-        awaitsAllReleases = true;
-        if (current == null) {
-            confirmed.run();
-        } else {
-            current.releases.whenConfirmed(confirmed);
-        }
     }
 
     /** Sends an answered command again under its number, to learn what has become of it. */
