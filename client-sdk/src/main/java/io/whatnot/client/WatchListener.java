@@ -17,7 +17,8 @@ import java.util.List;
 public interface WatchListener {
     /**
      * The matching elements at one revision. All events after this revision follow. Called first if the watch was started with
-     * the initial state, and after each {@link #resynced}.
+     * the initial state, and after each {@link #resynced}. If leases are held, {@link #events} follows with the same revision, and
+     * with a LOCKED or CLAIMED event for each.
      *
      * @param at the revision
      * @param elements the elements, in the order of paths
@@ -27,8 +28,8 @@ public interface WatchListener {
     /**
      * All matching events of one revision.
      *
-     * @param at the revision, which is higher than that of the last state and of all events since; only a gap that ends in a new
-     *     cluster can have a lower one
+     * @param at the revision, which is higher than that of all earlier calls. But the leases of a state have the revision of that
+     *     state, and a gap that ends in a new cluster can have a lower one
      * @param events the events, in order
      */
     void events(Revision at, List<WatchEvent> events);
@@ -50,7 +51,7 @@ public interface WatchListener {
 
     /**
      * The watch has ended although it was not closed, because its namespace was dropped or its permission was revoked,
-     * or because the cluster refused to start it. There are no more calls. The SDK also logs a warning, and {@link
+     * or because the cluster refused to start it in the background. There are no more calls. The SDK also logs a warning, and {@link
      * NamespaceManager#health} reports it until you close the watch.
      */
     default void ended(WhatnotException why) {}

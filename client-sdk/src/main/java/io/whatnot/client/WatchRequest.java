@@ -2,16 +2,26 @@ package io.whatnot.client;
 
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.WatchEvent;
+import java.util.concurrent.Flow;
 
-/** A watch that is not started yet. Immutable; methods that set an option return a new request. */
-public interface WatchRequest {
+/**
+ * A watch that is not started yet. Immutable; methods that set an option return a new request.
+ *
+ * <p>A watch gets the events of its path. It also gets LOCKED and UNLOCKED for the prefix locks above that path, because they refuse
+ * writes there. Such an event has the path of the lock.
+ */
+public interface WatchRequest extends Flow.Publisher<WatchEvent> {
     /** Also watches everything below the path. */
     WatchRequest recursive();
 
     /** Delivers only these types of changes; default: all. */
     WatchRequest changes(Change... changes);
 
-    /** First delivers the matching elements, and then all later events. A lambda can't take elements, and gets a gap if there are any. */
+    /**
+     * First delivers the matching elements, then a LOCKED or CLAIMED event for each matching lease that is held, and then all later
+     * events. So every UNLOCKED follows a LOCKED. A lambda can't take elements, and gets a gap if there are any.
+     */
     WatchRequest initialState();
 
     /**
@@ -25,10 +35,9 @@ public interface WatchRequest {
     WatchRequest previousValues();
 
     /**
-     * Starts the watch. It continues over reconnects, and failures and refusals of nodes, until you close it.
-     *
-     * <p>This method returns before the watch is active on a node, so the watch may miss changes that you make directly
-     * afterwards. To avoid this, wait for {@link WatchSubscription#started}, or use {@link #initialState}.
+     * Starts the watch, and returns when it is in place: it then misses no later change. It continues over reconnects, and failures and
+     * refusals of nodes, until you close it. The listener can be called before this method returns. An interrupt does
+     * not end the wait, and stays set.
      *
      * <p>If a node no longer has the events, the client asks each other node once, and waits up to 3 s for its answer. If none has
      * them, it reads the current state, and calls {@link WatchListener#resynced}.
@@ -36,8 +45,29 @@ public interface WatchRequest {
      * <p>A watch that has started ends only if its namespace is dropped or its permission is revoked. After any other refusal the
      * client tries the other nodes, without a limit. If nodes deny the permission to resume the watch, it ends when no node that
      * answers accepts it, and two nodes (or the only one) have denied it.
+     *
+     * @throws WhatnotException if the cluster refuses the watch, or with UNAVAILABLE if no node accepts it within the request
+     *     time-out. The watch is then closed
      */
     WatchSubscription start(WatchListener listener);
+
+    /**
+     * Like {@link #start}, but returns at once, and keeps trying until a node accepts the watch. The watch may miss the changes before
+     * {@link WatchSubscription#started}, unless it has {@link #initialState} or {@link #after}. A refusal goes to {@link
+     * WatchListener#ended}.
+     */
+    WatchSubscription startInBackground(WatchListener listener);
+
+    /**
+     * Starts a watch for a reactive subscriber, and returns at once. The subscriber gets {@code onSubscribe} when the watch is in place.
+     * Events that it has not requested wait in the client, up to 1 MiB, and after that in the node's history.
+     *
+     * <p>With {@link #initialState}, each element arrives as an ADDED event. Lost events are reported as {@link Change#GAP}, and a watch
+     * with the initial state then gets the state again. The subscriber gets {@code onError} if the watch can't start or has ended, and
+     * {@code onComplete} when the client is closed. Both follow the events that still wait.
+     */
+    @Override
+    void subscribe(Flow.Subscriber<? super WatchEvent> subscriber);
 
     /**
      * Starts the watch for any number of subscribers in this process, each with its own queue. Every subscriber first gets the

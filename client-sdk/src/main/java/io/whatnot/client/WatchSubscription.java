@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /** A running watch. */
 public interface WatchSubscription extends AutoCloseable {
     /**
-     * Completes when the watch is active on a node: it then delivers all later events. Fails with UNAVAILABLE if this takes
-     * longer than the request time-out; the client still keeps trying until you close the watch.
+     * Completes when the watch is in place, and the listener has got the initial state if it asked for one. Fails with UNAVAILABLE if
+     * nothing arrives within the request time-out; the client still keeps trying until you close the watch.
      */
     CompletableFuture<Revision> started();
 

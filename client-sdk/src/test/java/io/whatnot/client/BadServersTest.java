@@ -213,7 +213,7 @@ final class BadServersTest {
     void aWatchThatHasNeverStartedEndsWhenAllNodesRefuseIt() {
         cluster.nodes().forEach(FakeNode::refusesClients);
         List<ErrorCode> ended = new ArrayList<>();
-        WatchSubscription watch = ns.watch("/a").start(new WatchListener() {
+        WatchSubscription watch = ns.watch("/a").startInBackground(new WatchListener() {
             @Override
             public void events(Revision at, List<WatchEvent> events) {}
 
@@ -254,7 +254,7 @@ final class BadServersTest {
         a.isNoEndpoint();
         assertThat(cluster.await(put()).version()).isEqualTo(1);
         List<String> seen = new ArrayList<>();
-        ns.watch("/a").after(new Revision(5)).start((at, events) -> seen.add(at.toString()));
+        ns.watch("/a").after(new Revision(5)).startInBackground((at, events) -> seen.add(at.toString()));
         cluster.clock.passMillis(200);
         b.watch().events(8, "/a");
         assertThat(seen).containsExactly("8");
@@ -292,7 +292,7 @@ final class BadServersTest {
     @Test
     void eventsThatCannotBeReadAreAskedOfAnotherNode() {
         List<String> seen = new ArrayList<>();
-        ns.watch("/a").after(new Revision(5)).start((at, events) -> seen.add(at.toString()));
+        ns.watch("/a").after(new Revision(5)).startInBackground((at, events) -> seen.add(at.toString()));
         a.watch()
                 .say(V1.WatchReply.newBuilder()
                         .setEvents(V1.Events.newBuilder()
@@ -309,7 +309,7 @@ final class BadServersTest {
     @Test
     void eventsBeforeTheStateTheyFollowAreNotDelivered() {
         List<String> seen = new ArrayList<>();
-        ns.watch("/a").initialState().start((at, events) -> seen.add(at.toString()));
+        ns.watch("/a").initialState().startInBackground((at, events) -> seen.add(at.toString()));
         a.watch().events(8, "/a");
         cluster.clock.passMillis(200);
         assertThat(seen).isEmpty();
@@ -319,7 +319,7 @@ final class BadServersTest {
     @Test
     void aStateThatNobodyAskedForIsNotDelivered() {
         List<String> seen = new ArrayList<>();
-        ns.watch("/a").after(new Revision(5)).start(new WatchListener() {
+        ns.watch("/a").after(new Revision(5)).startInBackground(new WatchListener() {
             @Override
             public void initialState(Revision at, List<ElementView> elements) {
                 seen.add("state");
@@ -339,7 +339,7 @@ final class BadServersTest {
     @Test
     void repliesForWatchesThatAreNotThereAreNothing() {
         List<String> seen = new ArrayList<>();
-        ns.watch("/a").after(new Revision(5)).start((at, events) -> seen.add(at.toString()));
+        ns.watch("/a").after(new Revision(5)).startInBackground((at, events) -> seen.add(at.toString()));
         a.watch().say(V1.WatchReply.newBuilder());
         a.watch()
                 .say(V1.WatchReply.newBuilder()

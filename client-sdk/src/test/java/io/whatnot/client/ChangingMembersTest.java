@@ -203,7 +203,7 @@ final class ChangingMembersTest {
         followOwnInstance();
         List<String> old = members(0);
         stallMillis();
-        client.namespace("shop").watch("/x").start((at, events) -> {});
+        client.namespace("shop").watch("/x").startInBackground((at, events) -> {});
         assertThat(own.watches()).as("it has no data").isEmpty();
 
         FakeNode serving = old.stream()

@@ -53,7 +53,7 @@ final class CloseTest {
                 held.renewAsync(),
                 held.lost(),
                 released.releaseAsync(),
-                ns.watch("/z").start((at, events) -> {}).started());
+                ns.watch("/z").startInBackground((at, events) -> {}).started());
         assertThat(all).noneMatch(CompletableFuture::isDone);
         CompletableFuture<Void> closed = Simulated.closeAsync(client);
         cluster.clock.passMillis(2_200);
@@ -102,7 +102,7 @@ final class CloseTest {
     void noListenerIsCalledAnyMore() {
         NamespaceManager other = cluster.client(cluster.options(), Runnable::run, steps);
         List<String> told = new ArrayList<>();
-        other.namespace("shop").watch("/a").after(new Revision(5)).start(new WatchListener() {
+        other.namespace("shop").watch("/a").after(new Revision(5)).startInBackground(new WatchListener() {
             @Override
             public void events(Revision at, List<WatchEvent> events) {
                 told.add(at.toString());
@@ -128,7 +128,7 @@ final class CloseTest {
     @Test
     void itIsNotHeardOfAnyMore() {
         ns.lease("/x").acquireAsync().join();
-        ns.watch("/a").start((at, events) -> {});
+        ns.watch("/a").startInBackground((at, events) -> {});
         client.close();
         int calls = a.calls().size();
         int connects = a.connects();
@@ -160,7 +160,7 @@ final class CloseTest {
         assertRefused(shop.putAsync("/x", Value.of("1"), Put.with()));
         assertRefused(shop.getAsync("/x", Consistency.LINEARIZABLE));
         assertRefused(shop.lease("/x").acquireAsync());
-        assertRefused(shop.watch("/x").start((at, events) -> {}).started());
+        assertRefused(shop.watch("/x").startInBackground((at, events) -> {}).started());
     }
 
     private static void assertRefused(CompletableFuture<?> asked) throws Exception {
@@ -183,7 +183,11 @@ final class CloseTest {
         Set<Thread> before = threads();
         NamespaceManager local = NamespaceManager.local();
         Namespace shop = local.namespace("shop");
-        shop.watch("/x").initialState().start((at, events) -> {}).started().get(10, TimeUnit.SECONDS);
+        shop.watch("/x")
+                .initialState()
+                .startInBackground((at, events) -> {})
+                .started()
+                .get(10, TimeUnit.SECONDS);
         shop.putAsync("/x", Value.of("1"), Put.with()).get(10, TimeUnit.SECONDS);
         assertThat(newThreads(before)).anyMatch(thread -> thread.getName().startsWith("whatnot-"));
         local.close();
@@ -198,8 +202,10 @@ final class CloseTest {
                 .requestTimeout(Duration.ofMillis(300))
                 .connect("127.0.0.1:" + FreePorts.port("127.0.0.1"));
         CompletableFuture<?> put = client.namespace("shop").putAsync("/x", Value.of("1"), Put.with());
-        CompletableFuture<?> started =
-                client.namespace("shop").watch("/x").start((at, events) -> {}).started();
+        CompletableFuture<?> started = client.namespace("shop")
+                .watch("/x")
+                .startInBackground((at, events) -> {})
+                .started();
         assertRefused(put);
         client.close();
         assertRefused(started);

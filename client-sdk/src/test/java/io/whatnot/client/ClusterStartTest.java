@@ -42,7 +42,7 @@ final class ClusterStartTest {
     }
 
     private CompletableFuture<?> watch() {
-        return shop.watch("/x").start((at, events) -> {}).started();
+        return shop.watch("/x").startInBackground((at, events) -> {}).started();
     }
 
     /** The node learns of it only after the requests were made. */

@@ -28,7 +28,7 @@ final class LagTest {
     private Namespace watching() {
         Namespace ns = cluster.client().namespace("shop");
         putSome(ns);
-        ns.watch("/a").recursive().after(new Revision(2)).start(new WatchListener() {
+        ns.watch("/a").recursive().after(new Revision(2)).startInBackground(new WatchListener() {
             @Override
             public void events(Revision at, List<WatchEvent> events) {
                 seen.add(at.toString());

@@ -32,7 +32,7 @@ final class LoadBalancerTest {
     @Test
     void aWatchGetsANewStreamOnANewConnection() {
         service.saysNothingOfWatches();
-        WatchSubscription watch = shop.watch("/a").start((revision, events) -> {});
+        WatchSubscription watch = shop.watch("/a").startInBackground((revision, events) -> {});
 
         service.watch().ended(ErrorCode.UNAVAILABLE);
         cluster.clock.passMillis(500);

@@ -310,7 +310,7 @@ final class MemoryLossTest {
     void aWatcherIsToldThatItBeginsAnew() {
         List<String> seen = new ArrayList<>();
         ns.putAsync("/x", Value.of("1"), Put.with()).join();
-        ns.watch("/").recursive().start(new WatchListener() {
+        ns.watch("/").recursive().startInBackground(new WatchListener() {
             @Override
             public void initialState(Revision at, List<ElementView> elements) {
                 seen.add("state " + at.epoch());

@@ -21,9 +21,10 @@ final class RaceTest {
     @Test
     void progressThatANodeTellsBeforeItHasTakenAWatchInDoesNotMoveThatWatchOn() {
         List<String> seen = new ArrayList<>();
-        ns.watch("/other").after(new Revision(5)).start((at, events) -> {});
+        ns.watch("/other").after(new Revision(5)).startInBackground((at, events) -> {});
         a.watch().ended(ErrorCode.COMPACTED); // so that there is a line to b
-        WatchSubscription watch = ns.watch("/a").after(new Revision(5)).start((at, events) -> seen.add(at.toString()));
+        WatchSubscription watch =
+                ns.watch("/a").after(new Revision(5)).startInBackground((at, events) -> seen.add(at.toString()));
         b.saysNothingOfWatches();
         a.watch().ended(ErrorCode.COMPACTED);
         assertThat(b.watch().start().getPath()).isEqualTo("/a");

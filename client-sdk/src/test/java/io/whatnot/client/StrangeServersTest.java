@@ -187,8 +187,10 @@ final class StrangeServersTest {
         assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         assertThat(failure).hasMessageContaining("127.0.0.1:" + port);
         ReadableMessagesTest.assertReadable(String.valueOf(failure.getMessage()));
-        CompletableFuture<Revision> watch =
-                client.namespace("shop").watch("/x").start((at, events) -> {}).started();
+        CompletableFuture<Revision> watch = client.namespace("shop")
+                .watch("/x")
+                .startInBackground((at, events) -> {})
+                .started();
         assertThat(watch).isNotDone();
     }
 

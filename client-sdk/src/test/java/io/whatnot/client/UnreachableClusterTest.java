@@ -111,7 +111,7 @@ final class UnreachableClusterTest {
     @Test
     void whoWaitsForTheStartOfAWatchIsToldWhenNoNodeStartsItAndTheWatchGoesOn() {
         cluster.nodes().forEach(FakeNode::cannotBeReached);
-        WatchSubscription watch = ns.watch("/x").start((at, events) -> {});
+        WatchSubscription watch = ns.watch("/x").startInBackground((at, events) -> {});
         cluster.clock.passMillis(4_900);
         assertThat(watch.started()).isNotDone();
         cluster.clock.passMillis(200);

@@ -60,7 +60,7 @@ final class WatchRecoveryTest {
     }
 
     private WatchSubscription start() {
-        return ns.watch("/a").after(new Revision(50)).start(seen);
+        return ns.watch("/a").after(new Revision(50)).startInBackground(seen);
     }
 
     private SubtreeCache<String> cache(Namespace of) {
@@ -111,7 +111,7 @@ final class WatchRecoveryTest {
         ns.watch("/a")
                 .changes(Change.values())
                 .after(new Revision(50))
-                .start((at, events) ->
+                .startInBackground((at, events) ->
                         events.forEach(event -> lines.add(event.change() + " " + event.path() + " " + at)));
 
         createClusterAnew();
@@ -126,7 +126,9 @@ final class WatchRecoveryTest {
     @Test
     void aLambdaGetsAGapForTheFirstStateToo() {
         List<Change> changes = new ArrayList<>();
-        ns.watch("/a").initialState().start((at, events) -> events.forEach(event -> changes.add(event.change())));
+        ns.watch("/a")
+                .initialState()
+                .startInBackground((at, events) -> events.forEach(event -> changes.add(event.change())));
 
         SubtreeCacheTest.state(a.watch(), 7, "/a");
         steps.runAll();
@@ -149,7 +151,7 @@ final class WatchRecoveryTest {
 
     @Test
     void aWatchThatWaitsForItsFirstStateGetsThatOfTheNewCluster() {
-        ns.watch("/a").initialState().start(seen);
+        ns.watch("/a").initialState().startInBackground(seen);
         a.watch().statePart(50, "/a/old");
         createClusterAnew();
         served().state(0);
@@ -168,7 +170,7 @@ final class WatchRecoveryTest {
 
     @Test
     void aWatchAfterAnOldRevisionThatNoNodeHasStartedIsResynced() {
-        ns.watch("/b").start((at, events) -> {}).close(); // the client learns the cluster's id
+        ns.watch("/b").startInBackground((at, events) -> {}).close(); // the client learns the cluster's id
         cluster.nodes().forEach(FakeNode::cannotBeReached);
         WatchSubscription watch = start();
         cluster.nodes().forEach(FakeNode::comesBack);
@@ -338,7 +340,7 @@ final class WatchRecoveryTest {
     void aWatchDoesNotKeepTryingANodeThatHasLeftTheCluster() {
         Namespace knowingOne = cluster.client(Simulated.options(List.of("a:1"), "bob", "", 10_000, 5_000, 0.01))
                 .namespace("shop");
-        knowingOne.watch("/a").after(new Revision(50)).start(seen);
+        knowingOne.watch("/a").after(new Revision(50)).startInBackground(seen);
         a.watch().ended(ErrorCode.UNAVAILABLE, "a:1", "b:2");
         pass(200);
         b.watch().events(51, "/a");

@@ -70,7 +70,7 @@ final class WatchTest {
                 .changes(Change.ADDED)
                 .previousValues()
                 .after(new Revision(9))
-                .start(seen);
+                .startInBackground(seen);
         V1.StartWatch start = a.watch().start();
         assertThat(start.getNamespace()).isEqualTo("shop");
         assertThat(start.getPath()).isEqualTo("/a/b");
@@ -92,7 +92,7 @@ final class WatchTest {
 
     @Test
     void theStateComesFirstHoweverManyPartsItComesIn() {
-        WatchSubscription watch = ns.watch("/a").initialState().start(seen);
+        WatchSubscription watch = ns.watch("/a").initialState().startInBackground(seen);
         a.watch().statePart(7, "/a/1");
         assertThat(watch.started()).isNotDone();
         a.watch().state(7, "/a/2");
@@ -130,12 +130,12 @@ final class WatchTest {
     @Test
     void eventsOfTheNextNodeDoNotOvertakeThoseOfTheLostNode() {
         Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
-        slow.watch("/a").after(new Revision(5)).start((at, events) -> {
+        slow.watch("/a").after(new Revision(5)).startInBackground((at, events) -> {
             a.cannotBeReached();
             cluster.clock.passMillis(100);
             b.watches().get(1).events(9, "/a/2");
         });
-        slow.watch("/a").after(new Revision(5)).start(seen);
+        slow.watch("/a").after(new Revision(5)).startInBackground(seen);
         a.watches().get(0).eventsForAll(8, "/a/1", a.watches().get(1));
         steps.runAll();
         assertThat(seen.lines).containsExactly("8 [/a/1]", "9 [/a/2]");
@@ -154,7 +154,7 @@ final class WatchTest {
 
     @Test
     void aStateThatCameInPartIsAskedForAgain() {
-        ns.watch("/a").initialState().start(seen);
+        ns.watch("/a").initialState().startInBackground(seen);
         a.watch().statePart(7, "/a/1");
         a.cannotBeReached();
         cluster.clock.passMillis(100);
@@ -185,7 +185,7 @@ final class WatchTest {
     @Test
     void itGoesOnFromWhereItStartedIfNothingHappenedSince() {
         a.saysNothingOfWatches();
-        ns.watch("/a").start(seen);
+        ns.watch("/a").startInBackground(seen);
         a.watch().started(33);
         a.cannotBeReached();
         cluster.clock.passMillis(100);
@@ -194,7 +194,7 @@ final class WatchTest {
 
     @Test
     void whatHappensInAnEmptyClusterWhileNoNodeServesItIsTold() {
-        WatchSubscription watch = ns.watch("/a").start(seen);
+        WatchSubscription watch = ns.watch("/a").startInBackground(seen);
         assertThat(watch.started()).isCompletedWithValue(Revision.NONE);
         a.cannotBeReached();
         cluster.clock.passMillis(100);
@@ -204,14 +204,14 @@ final class WatchTest {
 
     @Test
     void aWatchAfterRevisionZeroAsksForAllEvents() {
-        ns.watch("/a").after(Revision.NONE).start(seen);
+        ns.watch("/a").after(Revision.NONE).startInBackground(seen);
         assertThat(a.watch().start().getFromBeginning()).isTrue();
     }
 
     /** A service that starts before its first configuration is written. */
     @Test
     void whatHappensAfterTheStateOfAnEmptyClusterIsToldByTheNextNode() {
-        WatchSubscription watch = ns.watch("/a").initialState().start(seen);
+        WatchSubscription watch = ns.watch("/a").initialState().startInBackground(seen);
         a.watch().state(0);
         assertThat(watch.started()).isCompletedWithValue(Revision.NONE);
         a.cannotBeReached();
@@ -223,7 +223,7 @@ final class WatchTest {
     @Test
     void aListenerThatFailsIsToldWhatComesNext() {
         List<String> told = new ArrayList<>();
-        WatchSubscription watch = ns.watch("/a").initialState().start(new WatchListener() {
+        WatchSubscription watch = ns.watch("/a").initialState().startInBackground(new WatchListener() {
             @Override
             public void resynced(Revision last, Revision now) {
                 told.add("resynced");
@@ -287,7 +287,7 @@ final class WatchTest {
     void watchesShareALineAndEachIsToldWhatIsForIt() {
         start();
         Seen other = new Seen();
-        ns.watch("/b").after(new Revision(2)).start(other);
+        ns.watch("/b").after(new Revision(2)).startInBackground(other);
         assertThat(a.openLines()).as("one line for both").isEqualTo(1);
         a.watches().get(0).eventsForAll(8, "/a", a.watches().get(1));
         a.watches().get(1).events(9, "/b");
@@ -310,7 +310,7 @@ final class WatchTest {
     @Test
     void aNewClientThatKnowsOneNodeAsksTheOtherMembersForEarlierEvents() {
         NamespaceManager fresh = cluster.client(Simulated.options(List.of("a:1"), "bob", "", 10_000, 5_000, 0.01));
-        fresh.namespace("shop").watch("/a").after(Revision.NONE).start(seen);
+        fresh.namespace("shop").watch("/a").after(Revision.NONE).startInBackground(seen);
         a.watch().ended(ErrorCode.COMPACTED, "a:1", "b:2");
         assertThat(b.watch().start().getFromBeginning()).isTrue();
     }
@@ -352,7 +352,7 @@ final class WatchTest {
     @Test
     void twoSilentNodesDoNotKeepAWatchFromTheNodeThatHasItsEvents() {
         FakeCluster four = new FakeCluster("a:1", "b:2", "c:3", "d:4");
-        four.client().namespace("shop").watch("/a").after(new Revision(5)).start(seen);
+        four.client().namespace("shop").watch("/a").after(new Revision(5)).startInBackground(seen);
         four.node("b:2").saysNothingOfWatches();
         four.node("c:3").saysNothingOfWatches();
         four.node("a:1").watch().ended(ErrorCode.COMPACTED);
@@ -407,7 +407,7 @@ final class WatchTest {
 
     @Test
     void aRefusalForGoodEndsItAndNothingIsToldAfterwards() {
-        WatchSubscription watch = ns.watch("/a").initialState().start(seen);
+        WatchSubscription watch = ns.watch("/a").initialState().startInBackground(seen);
         FakeWatch served = a.watch();
         served.ended(ErrorCode.PERMISSION_DENIED);
         served.events(9, "/a");
@@ -423,7 +423,7 @@ final class WatchTest {
     @Test
     void theListenerIsCalledOnTheExecutorAndNowhereElse() {
         Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
-        slow.watch("/a").after(new Revision(5)).start(seen);
+        slow.watch("/a").after(new Revision(5)).startInBackground(seen);
         a.watch().events(8, "/a/1");
         a.watch().events(9, "/a/2");
         assertThat(seen.lines).isEmpty();
@@ -435,14 +435,14 @@ final class WatchTest {
     @Test
     void aListenerThatThrowsIsCalledAgain() {
         List<String> told = new ArrayList<>();
-        ns.watch("/a").after(new Revision(5)).start((at, events) -> {
+        ns.watch("/a").after(new Revision(5)).startInBackground((at, events) -> {
             told.add(at.toString());
             if (at.value() == 8) {
                 throw new IllegalStateException("thrown by the test's listener");
             }
             throw new StackOverflowError("thrown by the test's listener");
         });
-        ns.watch("/a").after(new Revision(5)).start(seen);
+        ns.watch("/a").after(new Revision(5)).startInBackground(seen);
         a.watches().get(0).eventsForAll(8, "/a", a.watches().get(1));
         a.watches().get(0).eventsForAll(9, "/a", a.watches().get(1));
         a.watches().get(0).eventsForAll(10, "/a", a.watches().get(1));
@@ -459,11 +459,11 @@ final class WatchTest {
         try {
             Namespace shop =
                     cluster.client(cluster.options(), Runnable::run, threads).namespace("shop");
-            shop.watch("/a").after(new Revision(5)).start((at, events) -> {
+            shop.watch("/a").after(new Revision(5)).startInBackground((at, events) -> {
                 blocked.countDown();
                 awaitQuietly(release);
             });
-            shop.watch("/b").after(new Revision(5)).start((at, events) -> second.countDown());
+            shop.watch("/b").after(new Revision(5)).startInBackground((at, events) -> second.countDown());
             a.watches().get(0).eventsForAll(8, "/a", a.watches().get(1));
             assertThat(blocked.await(10, TimeUnit.SECONDS)).isTrue();
             assertThat(second.await(10, TimeUnit.SECONDS)).isTrue();
@@ -489,7 +489,7 @@ final class WatchTest {
     @Test
     void noMoreIsGivenUntilTheListenerHasDealtWithWhatCame() {
         Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
-        slow.watch("/a").after(new Revision(5)).start(seen);
+        slow.watch("/a").after(new Revision(5)).startInBackground(seen);
         for (int i = 0; i < 4; i++) {
             a.watch().largeEvent(8 + i, "/a", 300_000);
         }
@@ -501,7 +501,7 @@ final class WatchTest {
     @Test
     void reconnectingDoesNotAllowMoreToBeBuffered() {
         Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
-        slow.watch("/a").after(new Revision(5)).start(seen);
+        slow.watch("/a").after(new Revision(5)).startInBackground(seen);
         a.watch().largeEvent(8, "/a", 600_000);
         a.cannotBeReached();
         cluster.clock.passMillis(100);
@@ -514,7 +514,7 @@ final class WatchTest {
     @Test
     void aWatchThatMovesWhileItsListenerIsStuckAsksForNothingUntilThereIsRoom() {
         Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
-        slow.watch("/a").after(new Revision(5)).start(seen);
+        slow.watch("/a").after(new Revision(5)).startInBackground(seen);
         a.watch().largeEvent(8, "/a", 900_000);
         a.watch().largeEvent(9, "/a", 900_000);
         a.cannotBeReached();
@@ -526,7 +526,7 @@ final class WatchTest {
 
     @Test
     void creditIsGivenForAStateWhileItComes() {
-        ns.watch("/a").initialState().start(seen);
+        ns.watch("/a").initialState().startInBackground(seen);
         String[] many = new String[2_000];
         for (int i = 0; i < many.length; i++) {
             many[i] = "/a/" + "x".repeat(200) + i;
@@ -538,7 +538,7 @@ final class WatchTest {
     @Test
     void creditThatIsDueWhileTheNextConnectionOpensIsNotLost() {
         Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
-        slow.watch("/a").after(new Revision(5)).start(seen);
+        slow.watch("/a").after(new Revision(5)).startInBackground(seen);
         a.watch().largeEvent(6, "/a", (int) MIB);
         b.onConnect(steps::runAll);
         a.cannotBeReached();
@@ -552,7 +552,7 @@ final class WatchTest {
     @Test
     void aWatchThatIsClosedWhileItsNextConnectionOpensDoesNotStayOnTheNode() {
         WatchSubscription watch = start();
-        ns.watch("/b").after(new Revision(5)).start(new Seen());
+        ns.watch("/b").after(new Revision(5)).startInBackground(new Seen());
         b.onConnect(watch::close);
         a.cannotBeReached();
         cluster.clock.passMillis(100);
@@ -562,8 +562,8 @@ final class WatchTest {
     @Test
     void closingStopsItAtTheNodeAndTellsItsListenerNothingMore() {
         Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
-        WatchSubscription watch = slow.watch("/a").after(new Revision(5)).start(seen);
-        WatchSubscription other = slow.watch("/b").after(new Revision(5)).start(new Seen());
+        WatchSubscription watch = slow.watch("/a").after(new Revision(5)).startInBackground(seen);
+        WatchSubscription other = slow.watch("/b").after(new Revision(5)).startInBackground(new Seen());
         a.watches().get(0).events(8, "/a/1");
         watch.close();
         steps.runAll();
@@ -579,7 +579,7 @@ final class WatchTest {
     @Test
     void thePositionOfAWatchThatWasClosedDoesNotGoOnOverWhatItsListenerWasNotTold() {
         Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
-        WatchSubscription watch = slow.watch("/a").after(new Revision(5)).start(seen);
+        WatchSubscription watch = slow.watch("/a").after(new Revision(5)).startInBackground(seen);
         a.watch().events(8, "/a/1");
         steps.runAll();
         a.watch().events(9, "/a/2");
@@ -597,7 +597,8 @@ final class WatchTest {
         Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
         for (int round = 0; round < 1_000; round++) {
             AtomicLong last = new AtomicLong(5);
-            WatchSubscription watch = slow.watch("/a").after(new Revision(5)).start((at, all) -> last.set(at.value()));
+            WatchSubscription watch =
+                    slow.watch("/a").after(new Revision(5)).startInBackground((at, all) -> last.set(at.value()));
             steps.runAll();
             FakeWatch served = a.watch();
             LongStream.range(6, 500).forEach(revision -> served.events(revision, "/a"));
@@ -615,7 +616,7 @@ final class WatchTest {
     @Test
     void aWatchThatIsClosedBeforeItGetsTheNewStateKeepsItsPosition() {
         WatchSubscription[] watch = new WatchSubscription[1];
-        watch[0] = ns.watch("/a").after(new Revision(5)).start(new WatchListener() {
+        watch[0] = ns.watch("/a").after(new Revision(5)).startInBackground(new WatchListener() {
             @Override
             public void resynced(Revision last, Revision now) {
                 watch[0].close();
@@ -638,7 +639,7 @@ final class WatchTest {
     @Test
     void closingOneThatHasNotStartedTellsWhoeverWaitsForThat() {
         a.saysNothingOfWatches();
-        WatchSubscription watch = ns.watch("/a").start(seen);
+        WatchSubscription watch = ns.watch("/a").startInBackground(seen);
         CompletableFuture<Revision> started = watch.started();
         watch.close();
         watch.close();
@@ -649,7 +650,7 @@ final class WatchTest {
     void aListenerMayCloseItsWatch() {
         List<String> told = new ArrayList<>();
         WatchSubscription[] watch = new WatchSubscription[1];
-        watch[0] = ns.watch("/a").after(new Revision(5)).start((at, events) -> {
+        watch[0] = ns.watch("/a").after(new Revision(5)).startInBackground((at, events) -> {
             told.add(at.toString());
             watch[0].close();
         });
@@ -661,6 +662,6 @@ final class WatchTest {
     }
 
     private WatchSubscription start() {
-        return ns.watch("/a").recursive().after(new Revision(5)).start(seen);
+        return ns.watch("/a").recursive().after(new Revision(5)).startInBackground(seen);
     }
 }

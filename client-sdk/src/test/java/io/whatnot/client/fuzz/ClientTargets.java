@@ -122,8 +122,8 @@ public final class ClientTargets implements FuzzTargets {
         require(story.put().join().version() == 1, "the first put");
         story.a.saysNothingOfWatches();
         List<Ordered> listeners = List.of(new Ordered(), new Ordered());
-        story.namespace.watch("/a").start(listeners.get(0));
-        story.namespace.watch("/").recursive().initialState().start(listeners.get(1));
+        story.namespace.watch("/a").startInBackground(listeners.get(0));
+        story.namespace.watch("/").recursive().initialState().startInBackground(listeners.get(1));
         for (V1.WatchReply reply : frames(input, V1.WatchReply.parser())) {
             FrameListener<V1.WatchReply> line = story.wire.watch;
             if (line != null) {
@@ -133,7 +133,7 @@ public final class ClientTargets implements FuzzTargets {
         }
         story.goOnAtTheOther();
         Ordered another = new Ordered();
-        story.namespace.watch("/another").start(another);
+        story.namespace.watch("/another").startInBackground(another);
         for (int i = 0; i < ALL_TOLD.toSeconds() && another.last < 0; i++) {
             story.cluster.clock.pass(Duration.ofSeconds(1));
             story.b.watches().stream()

@@ -102,6 +102,7 @@ final class OpenMultiplexer implements OpenObject {
     private final class KeepingNewest extends CheckedListener {
         private final Map<AbsolutePath, Value> values = new TreeMap<>();
         private Revision position = Revision.NONE;
+        private boolean mayGetLocks;
 
         KeepingNewest(String who) {
             super(OpenMultiplexer.this.application, who, namespace, path, true);
@@ -111,6 +112,7 @@ final class OpenMultiplexer implements OpenObject {
         public void initialState(Revision at, List<ElementView> elements) {
             super.initialState(at, elements);
             position = at;
+            mayGetLocks = true;
             values.clear();
             elements.forEach(element -> values.put(element.path(), element.value()));
         }
@@ -122,10 +124,11 @@ final class OpenMultiplexer implements OpenObject {
                     .world()
                     .violations
                     .require(
-                            at.compareTo(position) > 0,
+                            at.compareTo(position) > 0 || (at.equals(position) && mayGetLocks),
                             "I9 a subscriber gets events in order",
                             () -> who + " at " + at);
             position = at;
+            mayGetLocks = false;
             events.forEach(event -> WatchChecker.apply(event, values));
         }
 

@@ -33,7 +33,7 @@ final class OpenWatch implements OpenObject {
         String who = application.name + " watching " + namespace + ":" + path;
         CheckedListener listener = new CheckedListener(application, who, namespace, path, initialState);
         WatchRequest request = application.namespace(namespace).watch(path).recursive();
-        started = new Started((initialState ? request.initialState() : request).start(listener), listener);
+        started = new Started((initialState ? request.initialState() : request).startInBackground(listener), listener);
     }
 
     @Override

@@ -157,7 +157,7 @@ final class RoundTripsTest {
         Instance one = followers.get(0);
         Instance other = followers.get(1);
         AtomicInteger events = new AtomicInteger();
-        other.shop.watch("/a").start((at, batch) -> events.incrementAndGet());
+        other.shop.watch("/a").startInBackground((at, batch) -> events.incrementAndGet());
 
         assertThat(median(() -> {
                     pass(300);

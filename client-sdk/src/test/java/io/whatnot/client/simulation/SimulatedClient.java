@@ -411,7 +411,7 @@ final class SimulatedClient {
 
     private void watchGuarded(Namespace guarded, String path, long millis) {
         String who = name + " watching " + GUARDED + ":" + path;
-        WatchSubscription watch = guarded.watch(path).recursive().start(new WatchListener() {
+        WatchSubscription watch = guarded.watch(path).recursive().startInBackground(new WatchListener() {
             private boolean started;
 
             @Override
@@ -875,7 +875,7 @@ final class SimulatedClient {
         WatchChecker.Watcher watcher = world.watches.watcher(
                 who, namespace.name(), AbsolutePath.parse(path), recursive, initialState, newestWritten);
         Listener listener = new Listener(who, watcher);
-        WatchSubscription subscription = request.start(listener);
+        WatchSubscription subscription = request.startInBackground(listener);
         watches.put(subscription, watcher);
         if (listener.over) {
             watches.remove(subscription);

@@ -161,7 +161,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 log::clusterId,
                 machine,
                 Histories.Bounds.DEFAULT.withEvents(options.historyEventsMax),
-                heldStates,
+                HeapBudget.own(),
                 catchUp,
                 accessGate,
                 counters,

@@ -70,7 +70,7 @@ public final class Watches implements Workload {
                     .watch(FOLDER)
                     .recursive()
                     .changes(Change.ADDED, Change.EDITED)
-                    .start(new Watcher()));
+                    .startInBackground(new Watcher()));
         }
         subscriptions.forEach(subscription -> subscription.started().join());
     }

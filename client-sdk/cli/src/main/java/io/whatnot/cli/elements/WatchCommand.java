@@ -81,7 +81,7 @@ public final class WatchCommand extends ConnectedCommand {
             }
             manager.namespaces(); // a cluster that can't be reached is said to be so
             Printer printer = new Printer(this, times(namespace), labels, events.orElse(Long.MAX_VALUE), ended);
-            try (WatchSubscription watch = request.start(printer)) {
+            try (WatchSubscription watch = request.startInBackground(printer)) {
                 while (!ended.await(CHECK_SECONDS, TimeUnit.SECONDS)) {
                     endIfRefused(namespace, printer);
                 }

@@ -144,7 +144,7 @@ final class JobRun {
                 .watch(mark.path())
                 .after(marked)
                 .changes(Change.DELETED)
-                .start(new WatchListener() {
+                .startInBackground(new WatchListener() {
                     @Override
                     public void events(Revision at, List<WatchEvent> events) {
                         if (events.stream().anyMatch(event -> event.cause() == Cause.EXPIRED)) {

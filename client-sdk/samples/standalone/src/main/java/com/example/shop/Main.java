@@ -1,5 +1,6 @@
 package com.example.shop;
 
+import io.whatnot.core.model.Change;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
@@ -19,10 +20,7 @@ public final class Main {
                 : NamespaceManager.connect(String.join(",", endpoints))) {
             Namespace shop = whatnot.namespace("shop");
             CompletableFuture<Revision> seen = new CompletableFuture<>();
-            shop.watch("/orders/42")
-                    .start((revision, events) -> seen.complete(revision))
-                    .started()
-                    .get(30, TimeUnit.SECONDS);
+            shop.watch("/orders/42").changes(Change.ADDED, Change.EDITED).start((revision, events) -> seen.complete(revision));
             try (LeaseContext lease = shop.lease("/orders").prefix().acquire()) {
                 shop.put("/orders/42", Value.of("paid"), Put.with().lease(lease));
             }

@@ -9,6 +9,7 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.watch.ClosableListener;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Revision;
@@ -120,46 +121,50 @@ public final class CountingLatch implements ClusterLatch {
     }
 
     private WatchSubscription watch(CompletableFuture<Boolean> open) {
-        return namespace.watch(path).initialState().start(new ClosableListener() {
-            @Override
-            public String description() {
-                return "the latch " + path + " in " + namespace.name();
-            }
-
-            @Override
-            public void initialState(Revision at, List<ElementView> elements) {
-                see(elements.isEmpty() ? Value.NONE : elements.get(0).value());
-            }
-
-            @Override
-            public void events(Revision at, List<WatchEvent> events) {
-                for (WatchEvent event : events) {
-                    if (event.value() != null) {
-                        see(event.value());
+        return namespace
+                .watch(path)
+                .changes(Change.ADDED, Change.EDITED)
+                .initialState()
+                .startInBackground(new ClosableListener() {
+                    @Override
+                    public String description() {
+                        return "the latch " + path + " in " + namespace.name();
                     }
-                }
-            }
 
-            private void see(Value value) {
-                try {
-                    if (count(value) == 0) {
-                        open.complete(true);
+                    @Override
+                    public void initialState(Revision at, List<ElementView> elements) {
+                        see(elements.isEmpty() ? Value.NONE : elements.get(0).value());
                     }
-                } catch (IllegalStateException e) {
-                    open.completeExceptionally(e);
-                }
-            }
 
-            @Override
-            public void ended(WhatnotException why) {
-                open.completeExceptionally(why);
-            }
+                    @Override
+                    public void events(Revision at, List<WatchEvent> events) {
+                        for (WatchEvent event : events) {
+                            if (event.value() != null) {
+                                see(event.value());
+                            }
+                        }
+                    }
 
-            @Override
-            public void clientClosed(WhatnotException why) {
-                open.completeExceptionally(why);
-            }
-        });
+                    private void see(Value value) {
+                        try {
+                            if (count(value) == 0) {
+                                open.complete(true);
+                            }
+                        } catch (IllegalStateException e) {
+                            open.completeExceptionally(e);
+                        }
+                    }
+
+                    @Override
+                    public void ended(WhatnotException why) {
+                        open.completeExceptionally(why);
+                    }
+
+                    @Override
+                    public void clientClosed(WhatnotException why) {
+                        open.completeExceptionally(why);
+                    }
+                });
     }
 
     private static boolean isTrueWithin(CompletableFuture<Boolean> answer, long nanos) throws InterruptedException {

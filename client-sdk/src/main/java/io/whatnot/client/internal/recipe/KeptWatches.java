@@ -167,7 +167,7 @@ final class KeptWatches {
                     .watch("/")
                     .recursive()
                     .changes(Change.DELETED, Change.PRUNED)
-                    .start(new Listener());
+                    .startInBackground(new Listener());
             return watch;
         }
 

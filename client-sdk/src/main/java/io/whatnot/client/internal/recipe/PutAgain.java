@@ -120,7 +120,7 @@ public final class PutAgain implements KeptElement {
                 .watch(path.toString())
                 .changes(Change.DELETED, Change.PRUNED)
                 .initialState()
-                .start(new ClosableListener() {
+                .startInBackground(new ClosableListener() {
                     @Override
                     public String description() {
                         return "the watch of " + description;

@@ -76,7 +76,7 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
                 .recursive()
                 .changes(Change.ADDED, Change.EDITED, Change.DELETED, Change.PRUNED)
                 .initialState()
-                .start(new Follower());
+                .startInBackground(new Follower());
     }
 
     /** Starts a cache, and completes when it has its contents. Completing the future first closes it. */

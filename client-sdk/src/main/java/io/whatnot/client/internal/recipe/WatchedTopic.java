@@ -57,7 +57,7 @@ public final class WatchedTopic<V> implements Topic<V> {
         WatchSubscription watch = namespace
                 .watch(element)
                 .changes(Change.ADDED, Change.EDITED)
-                .start(new Subscriber<>(decode, onMessage, onGap));
+                .startInBackground(new Subscriber<>(decode, onMessage, onGap));
         try {
             Errors.await(watch.started());
             return watch;

@@ -10,6 +10,7 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -40,8 +41,11 @@ final class ClientSubscription {
         final WatchConnection connection;
         final long id;
         List<ElementView> elements = new ArrayList<>();
-        final List<WatchEvent> events = new ArrayList<>();
-        long eventBytes;
+        List<WatchEvent> locks = new ArrayList<>();
+
+        @Nullable
+        RevisionPart part;
+
         /** The credit that is due to the node; negative while the sink holds more than the whole credit. */
         long credit;
 
@@ -207,6 +211,7 @@ final class ClientSubscription {
         phase = Phase.SERVED;
         started = true;
         search.accepted();
+        sink.onAccepted();
         if (!(position instanceof NeedsState)) {
             position = new After(Math.max(position.floor(), after));
             works();
@@ -214,7 +219,7 @@ final class ClientSubscription {
         }
     }
 
-    void state(Revision at, List<ElementView> part, long bytes, boolean last) {
+    void state(WatchState part, long bytes, boolean last) {
         Attempt from = attempt;
         if (from == null) {
             return;
@@ -222,19 +227,22 @@ final class ClientSubscription {
         if (!(position instanceof NeedsState)) {
             throw new IllegalArgumentException("a state that nobody asked for");
         }
-        from.elements.addAll(part);
+        from.elements.addAll(part.elements());
+        from.locks.addAll(part.locks());
         if (!last) {
             giveCredit(bytes); // the whole state is buffered regardless of its size
+            sink.onLoading();
             return;
         }
-        List<ElementView> whole = from.elements;
+        WatchState whole = new WatchState(part.at(), from.elements, Collections.unmodifiableList(from.locks));
         from.elements = new ArrayList<>();
-        advance(at.value());
-        sink.onState(at, whole);
+        from.locks = new ArrayList<>();
+        advance(whole.at().value());
+        sink.onState(whole);
         passedOn(bytes);
     }
 
-    void events(Revision at, List<WatchEvent> part, long bytes, boolean last) {
+    void events(Revision at, RevisionPart part, boolean last) {
         Attempt from = attempt;
         if (from == null) {
             return;
@@ -243,21 +251,15 @@ final class ClientSubscription {
             throw new IllegalArgumentException("events before the state that they follow");
         }
         if (at.value() <= position.floor()) { // already received from another node
-            giveCredit(bytes);
-        } else if (!last) {
-            from.events.addAll(part);
-            from.eventBytes += bytes;
-        } else {
-            List<WatchEvent> whole = part; // shared with other watches; most revisions fit in one frame
-            if (!from.events.isEmpty()) {
-                from.events.addAll(part);
-                whole = List.copyOf(from.events);
-                from.events.clear();
-            }
+            giveCredit(part.bytes);
+            return;
+        }
+        RevisionPart soFar = from.part == null ? part : from.part.plus(part);
+        from.part = last ? null : soFar;
+        if (last) {
             advance(at.value());
-            sink.onEvents(at, whole);
-            passedOn(from.eventBytes + bytes);
-            from.eventBytes = 0;
+            sink.onEvents(at, soFar.events);
+            passedOn(soFar.bytes);
         }
     }
 

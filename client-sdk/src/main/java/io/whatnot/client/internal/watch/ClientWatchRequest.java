@@ -4,12 +4,15 @@ import io.whatnot.client.EventMultiplexer;
 import io.whatnot.client.WatchListener;
 import io.whatnot.client.WatchRequest;
 import io.whatnot.client.WatchSubscription;
+import io.whatnot.client.internal.base.Errors;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.EventCodec;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.Objects;
+import java.util.concurrent.Flow;
 import java.util.stream.Stream;
 
 /** An immutable request for a watch: the message that starts it, and its first position. */
@@ -69,6 +72,27 @@ public final class ClientWatchRequest implements WatchRequest {
 
     @Override
     public WatchSubscription start(WatchListener listener) {
+        ListenerSubscription watch = watches.context.lock().get(() -> {
+            ListenerSubscription begun = begin(listener);
+            begun.closeUnlessPlaced();
+            return begun;
+        });
+        Errors.awaitUninterruptibly(watch.inPlace);
+        return watch;
+    }
+
+    @Override
+    public void subscribe(Flow.Subscriber<? super WatchEvent> subscriber) {
+        Objects.requireNonNull(subscriber, "subscriber must not be null");
+        watches.context.lock().run(() -> new PublishedWatch(watches, spec, describe("watch"), first, subscriber));
+    }
+
+    @Override
+    public WatchSubscription startInBackground(WatchListener listener) {
+        return begin(listener);
+    }
+
+    private ListenerSubscription begin(WatchListener listener) {
         Objects.requireNonNull(listener, "listener must not be null");
         String own = listener instanceof ClosableListener internal ? internal.description() : null;
         String description = own == null ? describe("watch") : own;

@@ -8,27 +8,24 @@ import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.callback.ClientFuture;
 import io.whatnot.client.internal.callback.Mailbox;
-import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.time.Scheduler.Timer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** The user's end of a watch: its listener, start and position. It posts all that it gets to the listener's mailbox. */
 final class ListenerSubscription implements WatchSubscription, WatchSink {
-    /** How often it asks for the end of the own instance's start, which can move. */
-    private static final long START_CHECK_MILLIS = 1_000;
-
     final Mailbox mailbox;
     private final ClientContext context;
     private final V1.StartWatch spec;
     private final WatchListener listener;
     private final CompletableFuture<Revision> started = new CompletableFuture<>();
+    private final StartDeadline deadline;
+
+    /** Completes before {@link #started}, and does not wait for the listener: that may need a lock of the thread that waits here. */
+    final CompletableFuture<Void> inPlace = new CompletableFuture<>();
 
     // Guarded by the client lock.
     private Runnable stop = () -> {};
@@ -48,33 +45,23 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
                 context.lock(),
                 watches.listeners,
                 new Revision(first.floor()));
-        failUnlessStarted(description, watches.view.endpoints(), context.nanoTime(), context.requestMillis());
-    }
-
-    private void failUnlessStarted(String description, List<String> endpoints, long begunNanos, long millis) {
-        Timer timer = context.scheduler().schedule(millis, () -> {
-            long graceMillis = context.start().graceMillis();
-            if (graceMillis > 0) {
-                failUnlessStarted(description, endpoints, begunNanos, Math.min(graceMillis, START_CHECK_MILLIS));
-            } else {
-                long waitedMillis =
-                        Math.max(millis, TimeUnit.NANOSECONDS.toSeconds(context.nanoTime() - begunNanos) * 1_000);
-                started.completeExceptionally(unavailable("no node has started " + description + " within "
-                        + ReadableDuration.ofMillis(waitedMillis) + "; " + whyNot(endpoints)));
-            }
+        this.deadline = new StartDeadline(watches, description, started);
+        started.exceptionally(failure -> {
+            inPlace.completeExceptionally(failure);
+            return Revision.NONE;
         });
-        started.whenComplete((at, failure) -> timer.cancel());
-    }
-
-    private String whyNot(List<String> endpoints) {
-        String waitsFor = context.start().waitsFor();
-        return waitsFor.isEmpty()
-                ? "the client keeps trying at " + String.join(", ", endpoints)
-                : "this instance has no cluster: " + waitsFor;
     }
 
     private static WhatnotException unavailable(String message) {
         return new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, message);
+    }
+
+    /** Closes the watch if it can't start, without a call of the listener. Requires the client's lock. */
+    void closeUnlessPlaced() {
+        inPlace.exceptionally(_ -> {
+            close();
+            return null;
+        });
     }
 
     /** Sets what stops the source of the events. It runs under the client's lock, maybe more than once. */
@@ -83,14 +70,29 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
     }
 
     @Override
-    public void onState(Revision at, List<ElementView> elements) {
+    public void onAccepted() {
+        context.lock().later(() -> inPlace.complete(null));
+    }
+
+    @Override
+    public void onLoading() {
+        deadline.loading();
+    }
+
+    @Override
+    public void onState(WatchState state) {
+        Revision at = state.at();
         if (hasPosition) {
             mailbox.post(() -> mailbox.call(() -> listener.resynced(mailbox.position(), at)));
         }
-        if ((hasPosition || !elements.isEmpty()) && !Gaps.noticesResync(listener)) {
-            onEvents(at, Gaps.before(List.of(), spec, at));
+        Runnable elements = () -> listener.initialState(at, state.elements());
+        if ((hasPosition || !state.elements().isEmpty()) && !Gaps.noticesResync(listener)) {
+            onEvents(at, Gaps.before(state.locks(), spec, at));
+        } else if (state.locks().isEmpty()) {
+            deliver(at, elements);
         } else {
-            deliver(at, () -> listener.initialState(at, elements));
+            mailbox.post(() -> mailbox.call(elements));
+            onEvents(at, state.locks());
         }
     }
 

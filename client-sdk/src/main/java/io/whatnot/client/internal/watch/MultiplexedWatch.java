@@ -1,9 +1,10 @@
 package io.whatnot.client.internal.watch;
 
 import io.whatnot.client.EventMultiplexer;
+import io.whatnot.client.EventMultiplexer.Subscriber;
+import io.whatnot.client.EventMultiplexer.WhenFull;
 import io.whatnot.client.WatchSubscription;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
@@ -67,8 +68,8 @@ final class MultiplexedWatch implements EventMultiplexer, WatchSink {
     // ---- from the shared watch
 
     @Override
-    public void onState(Revision at, List<ElementView> elements) {
-        toJoined(subscription -> subscription.onState(at, elements));
+    public void onState(WatchState state) {
+        toJoined(subscription -> subscription.onState(state));
     }
 
     @Override

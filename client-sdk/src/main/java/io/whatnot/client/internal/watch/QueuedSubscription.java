@@ -4,7 +4,6 @@ import io.whatnot.client.EventMultiplexer.Subscriber;
 import io.whatnot.client.EventMultiplexer.WhenFull;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
@@ -31,8 +30,6 @@ final class QueuedSubscription implements WatchSink {
 
     private record Closed() implements Source {}
 
-    private record State(Revision at, List<ElementView> elements) {}
-
     final ListenerSubscription user;
     private final WatchStream watches;
     private final ClientSubscription shared;
@@ -42,7 +39,7 @@ final class QueuedSubscription implements WatchSink {
 
     private Source source = new None();
     /** The state to deliver before any event; null if there is none. */
-    private @Nullable State state;
+    private @Nullable WatchState state;
     /** The progress to deliver after the events; null if there is none. */
     private @Nullable Revision progress;
     /** Everything up to this revision was queued. The shared watch may be behind it. */
@@ -80,12 +77,17 @@ final class QueuedSubscription implements WatchSink {
     // ---- from its source
 
     @Override
-    public void onState(Revision at, List<ElementView> elements) {
-        if (at.value() >= queued) {
+    public void onLoading() {
+        user.onLoading();
+    }
+
+    @Override
+    public void onState(WatchState next) {
+        if (next.at().value() >= queued) {
             events.clear();
             progress = null;
-            state = new State(at, elements);
-            reached(at);
+            state = next;
+            reached(next.at());
         }
     }
 
@@ -162,7 +164,7 @@ final class QueuedSubscription implements WatchSink {
     private void passOnNext() {
         watches.context.lock().run(() -> {
             if (state != null) {
-                user.onState(state.at, state.elements);
+                user.onState(state);
                 state = null;
             } else if (!events.isEmpty()) {
                 long dropped = events.takeDropped();

@@ -1,15 +1,20 @@
 package io.whatnot.client.internal.watch;
 
 import io.whatnot.client.WhatnotException;
-import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
 import java.util.List;
 
 /** Receives whole revisions from a {@link ClientSubscription}, in order. Called under the client's lock. */
 interface WatchSink {
-    /** The state at a revision: first if the watch asked for it, and again after events were lost. */
-    void onState(Revision at, List<ElementView> elements);
+    /** A node has accepted the watch, so it misses no later change. Called again for each new node. */
+    default void onAccepted() {}
+
+    /** A part of the state has arrived, and more will follow. */
+    default void onLoading() {}
+
+    /** The state: first if the watch asked for it, and again after events were lost. */
+    void onState(WatchState state);
 
     void onEvents(Revision at, List<WatchEvent> events);
 

@@ -13,15 +13,12 @@ import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
-import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.CommonCodec;
-import io.whatnot.core.protocol.EventCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.Wire;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -225,13 +222,14 @@ public final class WatchStream {
             elements.add(CommonCodec.decode(element));
             bytes += element.getSerializedSize();
         }
-        watch.state(new Revision(message.getRevision()), elements, bytes, message.getLast());
+        Revision at = new Revision(message.getRevision());
+        RevisionPart locks = RevisionPart.decode(watch.spec.getNamespace(), at, message.getLocksList());
+        watch.state(new WatchState(at, elements, locks.events), bytes + locks.bytes, message.getLast());
     }
 
     private void events(WatchConnection from, V1.Events message) {
         Revision revision = new Revision(message.getRevision());
-        List<WatchEvent> events = null;
-        long bytes = 0;
+        RevisionPart part = null;
         for (long id : message.getWatchesList()) {
             ClientSubscription watch = from.watch(id);
             if (watch == null) {
@@ -243,15 +241,10 @@ public final class WatchStream {
                 watch.whenProcessed(() -> place(watch));
                 continue;
             }
-            if (events == null) { // decode once for all watches: a frame covers one namespace
-                List<WatchEvent> decoded = new ArrayList<>(message.getEventsCount());
-                for (V1.Event event : message.getEventsList()) {
-                    decoded.add(EventCodec.decode(watch.spec.getNamespace(), revision, event));
-                    bytes += event.getSerializedSize();
-                }
-                events = Collections.unmodifiableList(decoded);
+            if (part == null) { // decode once for all watches: a frame covers one namespace
+                part = RevisionPart.decode(watch.spec.getNamespace(), revision, message.getEventsList());
             }
-            watch.events(revision, events, bytes, message.getLast());
+            watch.events(revision, part, message.getLast());
         }
     }
 

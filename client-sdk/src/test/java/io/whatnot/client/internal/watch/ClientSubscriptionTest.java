@@ -8,7 +8,6 @@ import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.watch.ClientSubscription.Phase;
-import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
@@ -145,9 +144,10 @@ final class ClientSubscriptionTest {
                 watch.ask(connection, 0);
             }
             case ACCEPTED -> watch.accepted(6);
-            case STATE -> watch.state(new Revision(9), List.of(), 1, true);
-            case EVENTS -> watch.events(new Revision(9), List.of(), 1, true);
-            case OLD_EVENTS -> watch.events(new Revision(5), List.of(), 1, true);
+            case STATE -> watch.state(new WatchState(new Revision(9), List.of(), List.of()), 1, true);
+            case EVENTS -> watch.events(new Revision(9), RevisionPart.decode("shop", new Revision(9), List.of()), true);
+            case OLD_EVENTS ->
+                watch.events(new Revision(5), RevisionPart.decode("shop", new Revision(5), List.of()), true);
             case PROGRESS -> watch.progress(9, Set.of());
             case LEAVE -> watch.leave("the test says so");
             case RESYNC -> watch.resync();
@@ -159,7 +159,7 @@ final class ClientSubscriptionTest {
 
     private final class Sink implements WatchSink {
         @Override
-        public void onState(Revision at, List<ElementView> elements) {
+        public void onState(WatchState state) {
             passedOn.add("state");
         }
 

@@ -54,12 +54,22 @@ public record HeapBudget(long heapBytes) {
         return Math.min(WAITING_BYTES_MAX, heapBytes / 32);
     }
 
+    /** The most bytes of the watches of paths. They come out of the share for connections. */
+    public long watchBytes() {
+        return heapBytes / 8;
+    }
+
+    /** The most bytes of events and initial states that all clients together may leave unread. */
+    public long unreadEventBytes() {
+        return heapBytes / 32;
+    }
+
     /** The most bytes of the watches of keys. They come out of the share for connections. */
     public long keyWatchBytes() {
         return heapBytes / 16;
     }
 
-    /** The most bytes that all clients together may leave unread. */
+    /** The most bytes of answers that all clients together may leave unread. */
     public long unreadBytes() {
         return heapBytes / 16;
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Old states that are kept for a while, so that all pages of a listing, and all parts of a watch's initial state, show the same
- * revision. At most 64 are held, each for at most a minute, because an old state keeps replaced values in memory.
+ * Old states that are kept for a while, so that all pages of a listing show the same revision.
+ * At most 64 are held, each for at most a minute, because an old state keeps replaced values in memory.
  */
 public final class HeldStates {
     static final int HELD_MAX = 64;

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.whatnot.core.model.Revision;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -26,6 +27,8 @@ public final class EventHistory {
 
     private static final int CHUNK_BYTES_MIN = 1 << 10;
     private static final int CHUNK_BYTES_MAX = 256 << 10;
+
+    private static final int LARGE_BYTES = 16 << 10;
 
     /** The header of a revision: its number, byte count, event count, and whether the namespace was dropped. */
     private static final int HEADER_BYTES = Long.BYTES + 2 * Integer.BYTES + 1;
@@ -59,6 +62,9 @@ public final class EventHistory {
     private final Deque<Chunk> chunks = new ArrayDeque<>();
     /** The array of a discarded chunk, reused for the next chunk so that a full history creates no garbage. */
     private byte @Nullable [] spare;
+
+    /** The large revision that was added or read last. Lanes that need it share its events and their messages. */
+    private @Nullable WeakReference<Changes> lastLarge;
 
     private long floor;
     private long events;
@@ -99,10 +105,18 @@ public final class EventHistory {
         chunk.end += HEADER_BYTES + size;
         chunk.lastRevision = added.revision;
         events += added.events.size();
+        remember(added, size);
         while ((events > eventsMax || bytes > bytesMax)
                 && header(chunks.element()).getLong() < added.revision) {
             forgetOldest();
         }
+    }
+
+    private Changes remember(Changes changes, int size) {
+        if (size >= LARGE_BYTES) {
+            lastLarge = new WeakReference<>(changes);
+        }
+        return changes;
     }
 
     /** Returns a chunk with room for {@code size} bytes. */
@@ -211,10 +225,16 @@ public final class EventHistory {
                     int size = chunk.readFixed32();
                     int count = chunk.readFixed32();
                     boolean dropped = chunk.readBool();
-                    if (revision > after) {
-                        return new Changes(revision, events(new Revision(revision), chunk, count), dropped);
+                    if (revision <= after) {
+                        chunk.skipRawBytes(size);
+                        continue;
                     }
-                    chunk.skipRawBytes(size);
+                    Changes known = lastLarge == null ? null : lastLarge.get();
+                    if (known != null && known.revision == revision) {
+                        chunk.skipRawBytes(size);
+                        return known;
+                    }
+                    return remember(new Changes(revision, events(new Revision(revision), chunk, count), dropped), size);
                 }
             } catch (IOException e) {
                 throw new AssertionError("the history can't be decoded", e);

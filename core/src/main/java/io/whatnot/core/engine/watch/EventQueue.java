@@ -3,20 +3,25 @@ package io.whatnot.core.engine.watch;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.KeyRevision;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes events from the apply thread to the watch hub. The apply thread only queues references; the hub stores the
- * events later, in batches. When the queue is full, events are dropped and the hub learns the last dropped revision.
+ * events later, in batches.
+ *
+ * <p>A full queue still takes a few events of each namespace, so only the busy namespaces lose theirs. When this reserve is used up
+ * too, all events are dropped, and the hub learns the last dropped revision.
  */
 final class EventQueue {
-    /** Above this many queued events, live watches are served from the history, which costs less per event. */
-    static final int LONG = 20_000;
-
     /** The number of queued events at which the hub stores them even if no watch matches. */
     private static final int BATCH = 1_000;
 
@@ -27,16 +32,27 @@ final class EventQueue {
 
     private static final long SHORT_BYTES = 8L * EVENT_BYTES;
 
+    /** A namespace can take one in so many parts of what is left of the reserve. */
+    private static final int RESERVE_PARTS = 16;
+
+    /** About how much memory it takes to report that a namespace has lost events. */
+    private static final int LOSS_BYTES = 100;
+
     /** An item in the queue. */
     sealed interface Item permits Entry, Gap {}
 
-    /** The effects of one log entry, up to {@code revision}. */
+    /**
+     * The effects of one log entry, up to {@code revision}.
+     *
+     * @param lost the namespaces whose events were dropped
+     */
     record Entry(
             long revision,
             List<WatchEvent> events,
             List<KeyRevision> keys,
             List<Applied.Dropped> dropped,
             List<Applied.AccessChange> accessChanges,
+            Set<String> lost,
             long bytes)
             implements Item {
         private int count() {
@@ -71,36 +87,86 @@ final class EventQueue {
     /** The last item, if that is a gap. */
     private @Nullable Gap last;
 
+    /** What each namespace has added since the queue became full. */
+    private final Map<String, Long> inReserve = new HashMap<>();
+
+    private long reserveLeft;
+
+    /** Creates a queue that is full at {@code bytesMax}, and has half as much in reserve. */
     EventQueue(long bytesMax) {
         this.bytesMax = bytesMax;
+        this.reserveLeft = bytesMax / 2;
     }
 
     // ---- by the apply thread
 
-    /** Adds the effects of an entry, or a gap if the queue is full. */
+    /** Adds the effects of an entry, as far as there is room. */
     void add(Applied applied) {
-        long size = 0;
-        for (WatchEvent event : applied.events()) {
-            size += EVENT_BYTES;
-            size += event.value() == null ? 0 : event.value().size();
-            size += event.previous() == null ? 0 : event.previous().size();
-        }
-        List<KeyRevision> keyRevisions = applied.keyRevisions().isEmpty()
+        List<KeyRevision> keys = applied.keyRevisions().isEmpty()
                 ? List.of()
                 : applied.keyRevisions().stream().map(KeyRevision::forPaths).toList();
-        for (KeyRevision keys : keyRevisions) {
-            size += keys.bytes();
-        }
-        if (bytes.get() > bytesMax) {
+        if (bytes.get() <= bytesMax) {
+            if (reserveLeft < bytesMax / 2) {
+                reserveLeft = bytesMax / 2;
+                inReserve.clear();
+            }
+            add(applied, applied.events(), keys, Set.of());
+        } else if (reserveLeft > 0) {
+            Set<String> lost = exceedingTheirShare(applied.events(), keys);
+            reserveLeft -= EVENT_BYTES;
+            reserveLeft -= add(
+                    applied,
+                    applied.events().stream()
+                            .filter(event -> !lost.contains(event.namespace()))
+                            .toList(),
+                    keys.stream()
+                            .filter(each -> !lost.contains(each.namespace()))
+                            .toList(),
+                    lost);
+        } else {
             skipTo(applied.revision());
-            return;
+        }
+    }
+
+    private Set<String> exceedingTheirShare(List<WatchEvent> added, List<KeyRevision> keys) {
+        Map<String, Long> sizes = new LinkedHashMap<>();
+        added.forEach(event -> sizes.merge(event.namespace(), bytes(event), Long::sum));
+        keys.forEach(each -> sizes.merge(each.namespace(), each.bytes(), Long::sum));
+        Set<String> exceeding = new LinkedHashSet<>();
+        long left = reserveLeft;
+        for (Map.Entry<String, Long> size : sizes.entrySet()) {
+            if (inReserve.merge(size.getKey(), size.getValue(), Long::sum) > left / RESERVE_PARTS) {
+                exceeding.add(size.getKey());
+            } else {
+                left -= size.getValue();
+            }
+        }
+        return exceeding;
+    }
+
+    /** Returns the size of the new entry. */
+    private long add(Applied applied, List<WatchEvent> added, List<KeyRevision> keys, Set<String> lost) {
+        long size = (long) LOSS_BYTES * lost.size();
+        for (WatchEvent event : added) {
+            size += bytes(event);
+        }
+        for (KeyRevision each : keys) {
+            size += each.bytes();
         }
         last = null;
-        Entry entry = new Entry(
-                applied.revision(), applied.events(), keyRevisions, applied.dropped(), applied.accessChanges(), size);
+        Entry entry =
+                new Entry(applied.revision(), added, keys, applied.dropped(), applied.accessChanges(), lost, size);
         events.addAndGet(entry.count());
         bytes.addAndGet(size);
         items.add(entry);
+        return size;
+    }
+
+    private static long bytes(WatchEvent event) {
+        return (long) EVENT_BYTES
+                + event.path().length()
+                + (event.value() == null ? 0 : event.value().size())
+                + (event.previous() == null ? 0 : event.previous().size());
     }
 
     /** Marks all events up to {@code revision} as lost, except those already queued. */
@@ -121,15 +187,6 @@ final class EventQueue {
     /** Whether there are only a few small events. */
     boolean isShort() {
         return bytes.get() <= SHORT_BYTES;
-    }
-
-    /** Whether the hub is far behind. */
-    boolean isLong() {
-        return events.get() > LONG;
-    }
-
-    boolean isEmpty() {
-        return items.isEmpty();
     }
 
     // ---- by the hub

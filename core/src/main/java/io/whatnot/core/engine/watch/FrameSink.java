@@ -12,6 +12,9 @@ final class FrameSink implements WatchSink {
     /** At this many queued bytes the hub stops sending, and later serves the watches from the history. */
     static final long ROOM_BYTES = 1 << 20;
 
+    /** About how much memory the message of an event or an element takes, in addition to its encoded size. */
+    static final int MESSAGE_BYTES = 250;
+
     /** The limit on queued answer bytes for a client that sends calls but does not read. */
     private static final long ANSWER_BYTES_MAX = 16L << 20;
 
@@ -26,7 +29,17 @@ final class FrameSink implements WatchSink {
 
     FrameSink(FrameStream<V1.WatchReply> stream) {
         this.stream = stream;
-        this.outbox = new Outbox<>(stream, this::pack, V1.WatchReply::getSerializedSize, 1);
+        this.outbox = new Outbox<>(stream, this::pack, FrameSink::weight, V1.WatchReply::getSerializedSize, 1);
+    }
+
+    /** About how much memory a reply takes while it waits. */
+    private static int weight(V1.WatchReply reply) {
+        int messages = 1
+                + reply.getEvents().getEventsCount()
+                + reply.getState().getElementsCount()
+                + reply.getState().getLocksCount();
+        int ids = reply.getEvents().getWatchesCount() + reply.getProgress().getBehindCount();
+        return reply.getSerializedSize() + MESSAGE_BYTES * messages + Long.BYTES * ids;
     }
 
     /** Sets what the sending thread calls when there is room again after {@link #hasRoom} returned false. */
@@ -46,7 +59,7 @@ final class FrameSink implements WatchSink {
     @Override
     public void send(V1.WatchReply reply) {
         if (isAnswer(reply)) {
-            answerBytes.addAndGet(reply.getSerializedSize());
+            answerBytes.addAndGet(weight(reply));
         }
         outbox.add(reply);
     }
@@ -54,7 +67,7 @@ final class FrameSink implements WatchSink {
     private V1.WatchReply pack(List<V1.WatchReply> replies) {
         V1.WatchReply reply = replies.get(0);
         if (isAnswer(reply)) {
-            answerBytes.addAndGet(-reply.getSerializedSize());
+            answerBytes.addAndGet(-weight(reply));
         }
         if (roomWanted && outbox.bytes() < ROOM_BYTES / 2) {
             roomWanted = false;
@@ -75,6 +88,10 @@ final class FrameSink implements WatchSink {
     @Override
     public void fail(StreamFailure why) {
         stream.fail(why);
+    }
+
+    long unreadAnswerBytes() {
+        return Math.min(answerBytes.get(), outbox.bytes()); // a closed outbox has dropped them
     }
 
     /** Whether the client has so many unread answers that it must be disconnected. */

@@ -6,12 +6,15 @@ import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.KeyRevision;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The histories of all namespaces on this node. Each has its own limits, so a busy namespace does not evict the events
@@ -34,11 +37,17 @@ public final class Histories {
     /** The changes in one namespace at one revision. */
     record Dispatch(String namespace, Changes changes) {}
 
+    private record Size(long bytes, String namespace) {}
+
     /** The most namespaces that are remembered after they were dropped. */
     private static final int DROPPED_MAX = 1_000;
 
     private final Bounds bounds;
     private final Map<String, EventHistory> histories = new HashMap<>();
+    /** The sizes of the histories that take memory. They change only with a chunk, and not with each event. */
+    private final NavigableSet<Size> sizes =
+            new TreeSet<>(Comparator.comparingLong(Size::bytes).thenComparing(Size::namespace));
+
     /** The dropped namespaces, oldest first. */
     private final Set<String> dropped = new LinkedHashSet<>();
 
@@ -57,6 +66,7 @@ public final class Histories {
     void restart(long revision) {
         floor = revision;
         histories.clear();
+        sizes.clear();
         dropped.clear();
         keys.clear();
         bytes = 0;
@@ -68,16 +78,16 @@ public final class Histories {
         drops.forEach(drop -> markDropped(added, drop));
         for (Dispatch dispatch : added) {
             EventHistory history = historyOf(dispatch.namespace);
-            bytes -= history.bytes();
+            long before = history.bytes();
             history.add(dispatch.changes);
-            bytes += history.bytes();
+            resized(dispatch.namespace, before, history.bytes());
             if (dispatch.changes.dropped()) {
                 dropped.add(dispatch.namespace);
             } else if (!dropped.isEmpty()) {
                 dropped.remove(dispatch.namespace);
             }
         }
-        if (bytes > bounds.totalBytesMax) {
+        while (bytes > bounds.totalBytesMax) {
             shrinkLargest();
         }
         if (dropped.size() > DROPPED_MAX) {
@@ -89,13 +99,28 @@ public final class Histories {
     /** Adds changes of keys. A watch can't resume before a revision that is too large, or that was discarded. */
     void addKeys(KeyRevision added) {
         if (added.isTooLarge()) {
-            historyOf(added.namespace()).raiseFloor(added.revision());
+            skipTo(added.namespace(), added.revision());
             return;
         }
         keys.add(added);
         for (KeyRevision gone = keys.removeExcess(); gone != null; gone = keys.removeExcess()) {
             if (gone.revision() > floor(gone.namespace())) {
-                historyOf(gone.namespace()).raiseFloor(gone.revision());
+                skipTo(gone.namespace(), gone.revision());
+            }
+        }
+    }
+
+    /** Records that events of a namespace up to this revision are missing. */
+    void skipTo(String namespace, long revision) {
+        historyOf(namespace).raiseFloor(revision);
+    }
+
+    private void resized(String namespace, long before, long after) {
+        if (before != after) {
+            bytes += after - before;
+            sizes.remove(new Size(before, namespace));
+            if (after > 0) {
+                sizes.add(new Size(after, namespace));
             }
         }
     }
@@ -143,24 +168,11 @@ public final class Histories {
         added.add(at, new Dispatch(drop.namespace(), new Changes(drop.revision(), List.of(), true)));
     }
 
-    /** Shrinks to 90% of the limit, to avoid searching for the largest history at every entry. */
     private void shrinkLargest() {
-        long target = bounds.totalBytesMax - bounds.totalBytesMax / 10;
-        while (bytes > target) {
-            EventHistory largest = null;
-            for (EventHistory history : histories.values()) {
-                largest = largest == null || history.bytes() > largest.bytes() ? history : largest;
-            }
-            if (largest == null) {
-                return;
-            }
-            long before = largest.bytes();
-            boolean shrunk = largest.shrink();
-            bytes += largest.bytes() - before;
-            if (!shrunk) {
-                return;
-            }
-        }
+        Size largest = sizes.last();
+        EventHistory history = historyOf(largest.namespace);
+        history.shrink();
+        resized(largest.namespace, largest.bytes, history.bytes());
     }
 
     private void forgetFirstDropped() {
@@ -168,7 +180,7 @@ public final class Histories {
         dropped.remove(first);
         EventHistory history = histories.remove(first);
         if (history != null) {
-            bytes -= history.bytes();
+            resized(first, history.bytes(), 0);
             while (history.shrink()) {
                 // until its floor is the last revision it had
             }

@@ -1,102 +1,157 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.read.HeldStates;
+import com.google.protobuf.MessageLite;
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Cause;
+import io.whatnot.core.model.Change;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Token;
+import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.CommonCodec;
+import io.whatnot.core.protocol.EventCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.lock.HeldTargets;
+import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.rules.Trees;
+import io.whatnot.core.state.rules.Views;
 import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.state.tree.Elements;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a watch's initial elements, as of one revision, to its client in parts. If they cannot all be sent at once,
- * {@link HeldStates} keeps the state for a limited time: a client that does not read must not keep old states in
- * memory.
+ * Sends the locks and elements that a watch covers, as of one revision, in parts. It copies nothing, but iterates over the immutable
+ * state. So any number of watches share one state, and keep only those parts of it alive that they have yet to send.
  */
 final class InitialState {
     private static final int PART_BYTES = 128 << 10;
 
-    private final State state;
-    private final HeldStates heldStates;
-    private final Iterator<Elements.Placed> left;
-    /** The state's id in {@link HeldStates}; 0 if it is not held. */
-    private long view;
+    private final long begunNanos;
+    private long sentNanos;
 
-    /** Selects the elements that the watch covers. */
-    InitialState(State state, Watch watch, HeldStates heldStates) {
-        this.state = state;
-        this.heldStates = heldStates;
-        this.left = covered(state, watch);
-    }
+    /** The state of the locks that are left; null after the last. */
+    private @Nullable State ofLocks;
 
-    private static Iterator<Elements.Placed> covered(State state, Watch watch) {
-        if (!state.elements().hasNamespace(watch.namespace)) {
-            return Collections.emptyIterator();
+    private Iterator<HeldTargets.Held> locks = Collections.emptyIterator();
+    private int lockIndex;
+
+    /** The element at the watch's own path, until it is taken. */
+    private Elements.@Nullable Placed own;
+
+    private Iterator<Elements.Placed> below = Collections.emptyIterator();
+
+    /** The lock or element that did not fit into the last part. */
+    private @Nullable MessageLite next;
+
+    InitialState(State state, Selection selection, long nowNanos) {
+        this.begunNanos = nowNanos;
+        this.sentNanos = nowNanos;
+        String namespace = selection.namespace();
+        AbsolutePath path = selection.path();
+        if (!state.elements().hasNamespace(namespace)) {
+            return;
         }
-        List<Elements.Placed> own = new ArrayList<>();
-        Element itself = Trees.get(state, watch.namespace, watch.path);
-        if (itself != null) {
-            own.add(new Elements.Placed(watch.path, itself));
+        if (selection.changes().contains(Change.LOCKED) || selection.changes().contains(Change.CLAIMED)) {
+            ofLocks = state;
+            locks = new HeldTargets(state.locks(), namespace, path, selection.recursive());
         }
-        if (!watch.recursive) {
-            return own.iterator();
-        }
-        Iterator<Elements.Placed> first = own.iterator();
-        Iterator<Elements.Placed> below = Trees.below(state, watch.namespace, watch.path, true, watch.path);
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return first.hasNext() || below.hasNext();
-            }
-
-            @Override
-            public Elements.Placed next() {
-                return first.hasNext() ? first.next() : below.next();
-            }
-        };
-    }
-
-    /** Whether the state was evicted, because the client did not read it in time or too many states are held. */
-    boolean isLost() {
-        return view != 0 && heldStates.get(view) == null;
-    }
-
-    /** Holds the state so that the remaining parts can be sent later. */
-    void hold() {
-        if (view == 0) {
-            view = heldStates.hold(state);
+        Element itself = Trees.get(state, namespace, path);
+        own = itself == null ? null : new Elements.Placed(path, itself);
+        if (selection.recursive()) {
+            below = Trees.below(state, namespace, path, true, path);
         }
     }
 
-    /** Releases the state if it is held. */
-    void release() {
-        if (view != 0) {
-            heldStates.release(view);
-            view = 0;
-        }
+    long begunNanos() {
+        return begunNanos;
     }
 
-    /** Sends one part; returns true if it was the last. */
-    boolean sendPart(Watch watch) {
+    /** When it last made progress. */
+    long sentNanos() {
+        return sentNanos;
+    }
+
+    /** Sends one part, or lets the connection wait for the window. Returns true after the last part. */
+    boolean sendPart(Watch watch, SendWindow window, Budget budget, long nowNanos) {
         V1.State.Builder part = V1.State.newBuilder().setWatch(watch.id).setRevision(watch.cursor);
-        int bytes = 0;
-        while (left.hasNext() && bytes < PART_BYTES) {
-            Elements.Placed placed = left.next();
-            if (!watch.mayTell(placed.path())) {
+        long room = window.roomFor(watch.connection);
+        long weight = 0;
+        budget.spend(Budget.FRAME);
+        for (int looks = 0; hasMore() && weight < PART_BYTES && looks < Budget.SHARE / Budget.ITEM; looks++) {
+            MessageLite item = next != null ? next : take(watch);
+            budget.spend(Budget.ITEM);
+            next = null;
+            if (item == null) {
                 continue;
             }
-            V1.Element element = CommonCodec.encode(placed.element().view(placed.path()));
-            part.addElements(element);
-            bytes += element.getSerializedSize();
+            weight += FrameSink.MESSAGE_BYTES + item.getSerializedSize();
+            if (weight > room) {
+                next = item;
+                window.await(watch.connection, PART_BYTES);
+                break;
+            }
+            watch.credit -= item.getSerializedSize();
+            if (item instanceof V1.Event lock) {
+                part.addLocks(lock);
+            } else {
+                part.addElements((V1.Element) item);
+            }
         }
-        boolean last = !left.hasNext();
-        watch.connection.send(
-                V1.WatchReply.newBuilder().setState(part.setLast(last)).build());
-        watch.credit -= bytes;
-        return last;
+        boolean isLast = !hasMore();
+        if (isLast || part.getLocksCount() + part.getElementsCount() > 0) {
+            window.send(
+                    watch.connection,
+                    V1.WatchReply.newBuilder().setState(part.setLast(isLast)).build());
+            budget.spend(weight / Budget.BYTES_IN_A_STEP);
+            sentNanos = nowNanos;
+        }
+        return isLast;
+    }
+
+    private boolean hasMore() {
+        if (ofLocks != null && !locks.hasNext()) {
+            ofLocks = null;
+            locks = Collections.emptyIterator();
+        }
+        return next != null || ofLocks != null || own != null || below.hasNext();
+    }
+
+    /** Returns the message for the next lock or element; null if the watch does not see it. */
+    private @Nullable MessageLite take(Watch watch) {
+        if (ofLocks != null) {
+            WatchEvent event = eventOf(locks.next(), ofLocks);
+            if (!watch.selection.matches(event)) {
+                return null;
+            }
+            lockIndex++;
+            return EventCodec.encode(event, false);
+        }
+        Elements.Placed placed = own != null ? own : below.next();
+        own = null;
+        return watch.selection.shows(placed.path())
+                ? CommonCodec.encode(placed.element().view(placed.path()))
+                : null;
+    }
+
+    /** Repeats the event of the grant, at the revision of the state. */
+    private WatchEvent eventOf(HeldTargets.Held held, State state) {
+        Lease lease = held.lease();
+        return new WatchEvent(
+                lease.namespace(),
+                new Revision(state.revision()),
+                lockIndex,
+                held.target().path(),
+                lease.isClaim() ? Change.CLAIMED : Change.LOCKED,
+                Cause.REQUEST,
+                Views.actor(state, lease.id().session()),
+                lease.sinceMillis(),
+                null,
+                null,
+                0,
+                new Token(lease.token()),
+                held.target(),
+                lease.label());
     }
 }

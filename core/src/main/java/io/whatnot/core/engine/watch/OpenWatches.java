@@ -1,33 +1,37 @@
 package io.whatnot.core.engine.watch;
 
 import io.whatnot.core.engine.base.Counters;
-import io.whatnot.core.engine.watch.EventHistory.Changes;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Refused;
-import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.access.Access;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The connections and watches of a node, and the changes of their phases. Used by the hub's thread. */
 final class OpenWatches {
     final Set<WatchConnection> connections = new LinkedHashSet<>();
-    final WatchIndex<Watch> live = new WatchIndex<>(watch -> watch.changes);
+    final WatchIndex live = new WatchIndex();
+    final Rota rota = new Rota();
+
+    /** All events up to this revision are in the histories, and have been sent to the live watches. */
+    long dispatched;
+
     /** Where clients reach the members of the cluster. */
     volatile List<String> members = List.of();
 
     private final AtomicInteger watchCount = new AtomicInteger();
     private final Counters counters;
+    private final Runnable wantTurn;
+    private long bytes;
 
-    OpenWatches(Counters counters) {
+    OpenWatches(Counters counters, Runnable wantTurn) {
         this.counters = counters;
+        this.wantTurn = wantTurn;
     }
 
     /** The number of watches. Thread-safe. */
@@ -35,99 +39,107 @@ final class OpenWatches {
         return watchCount.get();
     }
 
+    /** About how much memory the watches take. */
+    long bytes() {
+        return bytes;
+    }
+
     void add(Watch watch) {
         watch.connection.watches.put(watch.id, watch);
         watch.connection.behind.add(watch);
         watchCount.incrementAndGet();
+        bytes += watch.bytes();
     }
 
+    // ---- phases
+
+    /** Makes a watch live that has got all of the history. */
     void goLive(Watch watch) {
+        takeOut(watch);
         watch.phase = Watch.Phase.LIVE;
         watch.connection.behind.remove(watch);
-        live.add(watch.namespace, watch.path, watch.recursive, watch);
+        live.add(watch);
+        wantTurn.run(); // the apply thread may have queued events before it could see this watch
     }
 
-    static void leaveBehind(WatchIndex<Watch> from, Watch watch, long cursor) {
-        from.remove(watch.namespace, watch.path, watch.recursive, watch);
-        watch.phase = Watch.Phase.BEHIND;
-        watch.cursor = cursor;
+    /** Lets a watch continue with its initial state, or else from the history, after the given revision or its own cursor. */
+    void leaveBehind(Watch watch, long revision) {
+        takeOut(watch);
+        watch.cursor = Math.max(watch.cursor, revision);
         watch.connection.behind.add(watch);
-    }
-
-    /**
-     * Sends the changes of one namespace and revision to the matching watches. Watches without room are removed from
-     * the index and fall behind.
-     */
-    void deliver(WatchIndex<Watch> to, String namespace, Changes changes) {
-        if (to.isEmpty()) {
-            return;
-        }
-        boolean single = changes.events().size() == 1; // nearly always: then all watches share the list
-        Map<Watch, List<SharedEvent>> matched = new LinkedHashMap<>();
-        for (SharedEvent encoded : changes.events()) {
-            WatchEvent event = encoded.event;
-            to.matching(namespace, event.path(), watch -> {
-                if (changes.revision() <= watch.cursor
-                        || !watch.changes.contains(event.change())
-                        || !watch.mayTell(event.path())) {
-                    return;
-                }
-                if (single) {
-                    matched.put(watch, changes.events());
-                } else {
-                    matched.computeIfAbsent(watch, w -> new ArrayList<>()).add(encoded);
-                }
-            });
-        }
-        Map<WatchConnection, Map<RevisionFrames.Selection, List<Watch>>> byConnection = new LinkedHashMap<>();
-        matched.forEach((watch, events) -> {
-            if (watch.hasRoom()) {
-                byConnection
-                        .computeIfAbsent(watch.connection, c -> new LinkedHashMap<>())
-                        .computeIfAbsent(
-                                new RevisionFrames.Selection(events, watch.previousValue), t -> new ArrayList<>())
-                        .add(watch);
-            } else {
-                leaveBehind(to, watch, Math.max(watch.cursor, changes.revision() - 1));
-            }
-        });
-        byConnection.forEach((connection, groups) -> groups.forEach((selection, watches) -> {
-            if (connection.hasRoom()) {
-                RevisionFrames.send(connection, changes.revision(), selection, watches);
-            } else {
-                watches.forEach(watch -> leaveBehind(to, watch, Math.max(watch.cursor, changes.revision() - 1)));
-            }
-        }));
-        if (changes.dropped()) {
-            List<Watch> over = new ArrayList<>();
-            to.all(namespace, over::add);
-            over.removeIf(watch -> changes.revision() <= watch.cursor);
-            for (Watch watch : over) {
-                to.remove(watch.namespace, watch.path, watch.recursive, watch);
-                endDropped(watch, changes.revision());
-            }
+        if (watch.credit <= 0) {
+            watch.phase = Watch.Phase.PARKED;
+        } else {
+            watch.phase = Watch.Phase.BEHIND;
+            Lane lane = watch.connection.laneOf(watch.namespace());
+            lane.add(watch);
+            schedule(lane);
         }
     }
 
-    private void endDropped(Watch watch, long revision) {
-        end(
-                watch,
-                new Refused(
-                        ErrorCode.NO_SUCH_NAMESPACE,
-                        "namespace " + watch.namespace + " was dropped at revision " + revision));
+    /** Switches the live watches of a namespace to the history, which ends those that have missed events. */
+    void leaveAllBehind(String namespace) {
+        live.all(namespace).forEach(watch -> leaveBehind(watch, dispatched));
     }
 
-    /** Ends the watches whose clients may not watch any more. */
+    void addCredit(Watch watch, long more) {
+        watch.addCredit(more);
+        if (watch.phase == Watch.Phase.PARKED && watch.credit > 0) {
+            leaveBehind(watch, watch.cursor);
+        }
+    }
+
+    private void takeOut(Watch watch) {
+        if (watch.phase == Watch.Phase.LIVE) {
+            live.remove(watch);
+        } else if (watch.phase == Watch.Phase.BEHIND) {
+            Lane lane = watch.connection.laneOf(watch.namespace());
+            lane.remove(watch);
+            schedule(lane); // its turn removes it if it is empty
+        }
+    }
+
+    /** The revision up to which a watch that is not live has got all events. */
+    static long positionOf(Watch watch) {
+        return watch.phase == Watch.Phase.BEHIND
+                ? watch.connection.laneOf(watch.namespace()).positionOf(watch)
+                : watch.cursor;
+    }
+
+    private void schedule(Lane lane) {
+        rota.add(lane);
+        wantTurn.run();
+    }
+
+    /** Gives turns again to the lanes of a connection that has room again. */
+    void resume(WatchConnection connection) {
+        connection.lanes.values().forEach(this::schedule);
+    }
+
+    /** Applies new rights, and ends the watches whose clients may not watch any more. */
     void reviseRights(long revision, Access access) {
         for (WatchConnection connection : connections) {
             for (Watch watch : new ArrayList<>(connection.watches.values())) {
-                Refused denied = watch.revise(revision, access);
+                Refused denied = watch.revise(revision, access, selection -> reselect(watch, selection));
                 if (denied != null) {
                     end(watch, denied);
                 }
             }
         }
     }
+
+    private void reselect(Watch watch, Selection selection) {
+        WatchIndex index =
+                watch.phase == Watch.Phase.BEHIND ? watch.connection.laneOf(watch.namespace()).reading : live;
+        boolean wasIndexed = index.remove(watch);
+        watch.selection = selection;
+        if (wasIndexed) {
+            index.add(watch);
+            wantTurn.run(); // the apply thread may not have seen the watch meanwhile
+        }
+    }
+
+    // ---- the end
 
     void end(Watch watch, Refused why) {
         if (watch.phase == Watch.Phase.ENDED) {
@@ -138,14 +150,13 @@ final class OpenWatches {
     }
 
     void forget(Watch watch) {
-        if (watch.phase == Watch.Phase.LIVE) {
-            live.remove(watch.namespace, watch.path, watch.recursive, watch);
-        }
-        dropState(watch);
+        takeOut(watch);
+        watch.initial = null;
         watch.phase = Watch.Phase.ENDED;
         watch.connection.behind.remove(watch);
         if (watch.connection.watches.remove(watch.id, watch)) {
             watchCount.decrementAndGet();
+            bytes -= watch.bytes();
         }
     }
 
@@ -156,12 +167,5 @@ final class OpenWatches {
             ended.addAllMembers(members); // a new client has not had a progress message yet
         }
         connection.send(V1.WatchReply.newBuilder().setEnded(ended).build());
-    }
-
-    static void dropState(Watch watch) {
-        if (watch.initial != null) {
-            watch.initial.release();
-            watch.initial = null;
-        }
     }
 }

@@ -1,51 +1,47 @@
 package io.whatnot.core.engine.watch;
 
 import io.whatnot.core.model.AbsolutePath;
-import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Right;
-import io.whatnot.core.model.WatchEvent;
-import io.whatnot.core.protocol.EventCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.access.Rights;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A watch of a connection, and its position. Used only by the hub's thread. */
 final class Watch {
-    /** The delivery phase of a watch. */
+    /** The delivery phase of a watch. {@link OpenWatches} changes it. */
     enum Phase {
         /** This node has not yet applied the revision that the watch requires. */
         WAITING,
-        /** The initial state is being sent. */
-        STATE,
-        /** Events come from the history, because the client or its connection could not keep up. */
+        /** It is in its {@link Lane}, and gets the initial state or events from the history. */
         BEHIND,
+        /** It is behind, and has no credit. */
+        PARKED,
         /** Events are sent as entries are applied. */
         LIVE,
-        /** The watch has ended. */
         ENDED
     }
 
     /** Credit is capped at this value. */
     private static final long CREDIT_MAX = 1L << 40;
 
+    /** The memory of a watch that shares nothing with others, and what each section of its path adds to an index. */
+    private static final int BYTES = 800;
+
+    private static final int SECTION_BYTES = 250;
+
     final WatchConnection connection;
     final long id;
-    final String namespace;
-    final AbsolutePath path;
-    final boolean recursive;
-    final Set<Change> changes;
-    final boolean previousValue;
     private final boolean endsWithNewRights;
 
+    /** Must not change while the watch is in an index. */
+    Selection selection;
+
     Phase phase = Phase.WAITING;
-    /** All matching events up to this revision have been sent. */
+    /** All matching events up to this revision have been sent. A watch in an index can be further. */
     long cursor;
     /** The bytes that may still be sent. Can become negative, because a revision is always sent completely. */
     long credit;
@@ -53,32 +49,17 @@ final class Watch {
     @Nullable
     InitialState initial;
 
-    /** The rights that filter events; null if the client may watch everything below the path. */
-    private @Nullable Rights rights;
     /** The revision up to which changes of rights were taken into account. */
     private long rightsRevision;
     /** Whether the client has had the right at the watch's own path. If so, losing it there ends the watch. */
     private boolean hadRightAtPath;
 
-    private Watch(
-            WatchConnection connection,
-            long id,
-            String namespace,
-            AbsolutePath path,
-            boolean recursive,
-            Set<Change> changes,
-            boolean previousValue,
-            boolean endsWithNewRights,
-            long credit) {
+    private Watch(WatchConnection connection, long id, V1.StartWatch start) {
         this.connection = connection;
         this.id = id;
-        this.namespace = namespace;
-        this.path = path;
-        this.recursive = recursive;
-        this.changes = changes;
-        this.previousValue = previousValue;
-        this.endsWithNewRights = endsWithNewRights;
-        this.credit = credit;
+        this.selection = Selection.of(start);
+        this.endsWithNewRights = start.getEndsWithNewRights();
+        this.credit = bounded(start.getCredit());
     }
 
     /**
@@ -98,25 +79,17 @@ final class Watch {
                     + Long.toUnsignedString(start.getAfter()) + " or wait for "
                     + Long.toUnsignedString(start.getMinRevision()) + "; the largest revision is " + Long.MAX_VALUE);
         }
-        return new Watch(
-                connection,
-                id,
-                new NamespaceCommand.Create(start.getNamespace()).namespace(), // validates the name
-                AbsolutePath.parse(start.getPath()),
-                start.getRecursive(),
-                changes(start.getChangesList()),
-                start.getPreviousValue(),
-                start.getEndsWithNewRights(),
-                bounded(start.getCredit()));
+        return new Watch(connection, id, start);
     }
 
-    private static Set<Change> changes(List<V1.Change> asked) {
-        if (asked.isEmpty()) {
-            return EnumSet.allOf(Change.class);
-        }
-        Set<Change> changes = EnumSet.noneOf(Change.class);
-        asked.forEach(change -> changes.add(EventCodec.decode(change)));
-        return changes;
+    String namespace() {
+        return selection.namespace();
+    }
+
+    /** About how much memory the watch takes at most. */
+    long bytes() {
+        AbsolutePath path = selection.path();
+        return BYTES + (long) SECTION_BYTES * path.depth() + 2L * path.length();
     }
 
     /** Allows {@code bytes} more bytes to be sent to the client. */
@@ -129,45 +102,37 @@ final class Watch {
         return bytes < 0 ? CREDIT_MAX : Math.min(bytes, CREDIT_MAX);
     }
 
-    /** Applies new rights from a revision on. Returns a refusal if the client may no longer watch, otherwise null. */
+    /**
+     * Applies new rights from a revision on. Returns a refusal if the client may no longer watch, otherwise null.
+     *
+     * @param reselect gets the new selection, if that changes
+     */
     @Nullable
-    Refused revise(long revision, Access access) {
+    @SuppressWarnings("ReferenceEquality") // the rights of a user are replaced when they change
+    Refused revise(long revision, Access access, Consumer<Selection> reselect) {
         if (revision <= rightsRevision) {
             return null;
         }
         rightsRevision = revision;
         String user = connection.peer.user();
+        String namespace = selection.namespace();
+        AbsolutePath path = selection.path();
+        Rights before = selection.rights();
         Rights now = access.rights(user);
-        if (endsWithNewRights && rights != null && rights != now) {
+        if (endsWithNewRights && before != null && before != now) {
             return new Refused(ErrorCode.PERMISSION_DENIED, "the rights of user \"" + user + "\" have changed");
         }
         boolean atPath = !access.isOn() || now.allows(Right.WATCH, namespace, path);
         hadRightAtPath |= atPath;
-        if (!access.isOn() || now.allowsAllBelow(Right.WATCH, namespace, path)) {
-            rights = null;
-            return null;
+        Rights filter = !access.isOn() || now.allowsAllBelow(Right.WATCH, namespace, path) ? null : now;
+        if (filter != before) {
+            reselect.accept(selection.with(filter));
         }
-        rights = now;
-        return atPath || (recursive && !hadRightAtPath && now.reaches(Right.WATCH, namespace, path))
+        return atPath || (selection.recursive() && !hadRightAtPath && now.reaches(Right.WATCH, namespace, path))
                 ? null
                 : new Refused(
                         ErrorCode.PERMISSION_DENIED,
                         "user \"" + user + "\" may not watch " + path + " in namespace " + namespace
                                 + " as of revision " + revision + "; ask an administrator of the cluster");
-    }
-
-    /** Whether the client may see events at a path that this watch covers. */
-    boolean mayTell(AbsolutePath changed) {
-        return rights == null || rights.allows(Right.WATCH, namespace, changed);
-    }
-
-    boolean matches(WatchEvent event) {
-        return changes.contains(event.change())
-                && (recursive ? event.path().startsWith(path) : event.path().equals(path));
-    }
-
-    /** Whether the watch has credit left and its connection has room. */
-    boolean hasRoom() {
-        return credit > 0 && connection.hasRoom();
     }
 }

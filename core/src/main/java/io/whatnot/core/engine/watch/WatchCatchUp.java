@@ -2,155 +2,184 @@ package io.whatnot.core.engine.watch;
 
 import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.Counters.Counter;
-import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.engine.watch.EventHistory.Changes;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.whatnot.core.time.Scheduler;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the watches that are not live: first their initial state, then the history. Used by the hub's thread. */
+/** Serves the watches that are behind, one {@link Lane} after the other: their initial states, and the history. Used by the hub's thread. */
 final class WatchCatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
 
-    /** The number of revisions read for a watch before other watches get a turn. */
-    private static final int TURN = 1_000;
+    /** How long a client may take to read on in its initial state. */
+    static final long STATE_SECONDS_MAX = 60;
+
+    /** The same when the history has moved past the state, so that the state's old values take additional memory. */
+    private static final long OLD_STATE_SECONDS_MAX = 2;
 
     private final OpenWatches watches;
     private final Histories histories;
-    private final Turns turns;
+    private final Delivery delivery;
+    private final SendWindow window;
+    private final Scheduler scheduler;
     private final Counters counters;
 
-    WatchCatchUp(OpenWatches watches, Histories histories, Turns turns, Counters counters) {
+    WatchCatchUp(
+            OpenWatches watches,
+            Histories histories,
+            Delivery delivery,
+            SendWindow window,
+            Scheduler scheduler,
+            Counters counters) {
         this.watches = watches;
         this.histories = histories;
-        this.turns = turns;
+        this.delivery = delivery;
+        this.window = window;
+        this.scheduler = scheduler;
         this.counters = counters;
     }
 
-    /** Schedules one catch-up after all queued frames, however many of them add credit. */
-    void serveLater(WatchConnection connection) {
-        if (!connection.catchUpWanted) {
-            connection.catchUpWanted = true;
-            turns.executor().execute(() -> {
-                connection.catchUpWanted = false;
-                serve(connection);
-            });
+    /** Serves lanes for one turn of the hub. Returns whether others still wait. */
+    boolean serve() {
+        Budget turn = new Budget(Budget.TURN);
+        while (!watches.rota.isEmpty() && !turn.isSpent()) {
+            Budget share = new Budget(Budget.SHARE);
+            serve(watches.rota.next(), share);
+            turn.spend(Budget.LOOKUP + Budget.SHARE - share.left());
         }
+        return !watches.rota.isEmpty();
     }
 
-    /** Runs one turn of catching up for the connection's watches that are behind. */
-    void serve(WatchConnection connection) {
-        if (connection.behind.isEmpty() || !connection.hasRoom()) {
-            return;
-        }
-        turns.tellAll().run(); // completes the history; live watches must not wait for watches that are behind
-        Map<String, List<Watch>> ready = new LinkedHashMap<>();
-        for (Watch watch : new ArrayList<>(connection.behind)) {
-            if (watch.phase == Watch.Phase.STATE) {
-                guarded(List.of(watch), () -> sendState(watch));
-            }
-            if (watch.phase == Watch.Phase.BEHIND && watch.hasRoom()) {
-                ready.computeIfAbsent(watch.namespace, n -> new ArrayList<>()).add(watch);
-            }
-        }
-        ready.forEach((namespace, some) -> guarded(some, () -> sendHistory(connection, namespace, some)));
-    }
-
-    private void guarded(List<Watch> served, Runnable step) {
+    private void serve(Lane lane, Budget budget) {
+        WatchConnection connection = lane.connection;
         try {
-            step.run();
+            if (hasRoom(connection)) {
+                sendHistory(lane, budget);
+                sendStates(lane, budget);
+            }
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
-            LOG.error("{} watches failed, the first at path {}", served.size(), served.get(0).path, bug);
+            LOG.error("watches in namespace {} failed", lane.namespace, bug);
             counters.count(Counter.OBSERVER_FAILURES);
-            served.forEach(this::compact);
+            for (Watch watch : List.copyOf(connection.behind)) {
+                if (watch.phase == Watch.Phase.BEHIND && watch.namespace().equals(lane.namespace)) {
+                    compact(watch);
+                }
+            }
         }
+        window.served(connection);
+        if (lane.isEmpty()) {
+            connection.lanes.remove(lane.namespace, lane);
+        } else if (hasRoom(connection)) {
+            watches.rota.add(lane);
+        }
+    }
+
+    /** After false, the connection's sink or the window resumes it. */
+    private boolean hasRoom(WatchConnection connection) {
+        return connection.hasRoom() && !window.isWaiting(connection);
+    }
+
+    // ---- the history
+
+    private void sendHistory(Lane lane, Budget budget) {
+        while (!budget.isSpent() && hasRoom(lane.connection) && lane.beginPass(budget)) {
+            if (lane.position < histories.floor(lane.namespace)) {
+                List<Watch> lost = lane.reading.all(lane.namespace);
+                lost.forEach(this::compact);
+                budget.spend((long) Budget.FRAME * lost.size());
+            } else {
+                continuePass(lane, budget);
+            }
+        }
+    }
+
+    private void continuePass(Lane lane, Budget budget) {
+        HistoryReader reader = histories.after(lane.namespace, lane.position);
+        budget.spend(Budget.SEEK);
+        do {
+            Changes next = reader.next();
+            lane.takeAlong(next == null ? Long.MAX_VALUE : next.revision() - 1, budget);
+            if (next == null) {
+                List<Watch> caughtUp = lane.reading.all(lane.namespace);
+                caughtUp.forEach(watches::goLive);
+                budget.spend((long) Budget.LOOKUP * caughtUp.size());
+                return;
+            }
+            deliver(lane, next, budget);
+            lane.position = next.revision();
+        } while (!budget.isSpent() && hasRoom(lane.connection) && !lane.reading.isEmpty());
     }
 
     /**
-     * Reads the history of a namespace for watches of a connection. Each part is read once for all that need it: a thousand watches
-     * that were left behind together get their events together.
+     * The watches that don't get the revision now need another pass, which reads it again and moves them again. So sending may cost as
+     * much as that would, or a large revision would take quadratic time.
      */
-    private void sendHistory(WatchConnection connection, String namespace, List<Watch> ready) {
-        long floor = histories.floor(namespace);
-        WatchIndex<Watch> index = new WatchIndex<>(watch -> watch.changes);
-        for (Watch watch : ready) {
-            if (watch.cursor < floor) {
-                compact(watch);
-            } else {
-                index.add(namespace, watch.path, watch.recursive, watch);
-            }
-        }
-        while (!index.isEmpty() && connection.hasRoom()) {
-            List<Watch> reading = new ArrayList<>();
-            index.all(namespace, reading::add);
-            long reached =
-                    reading.stream().mapToLong(watch -> watch.cursor).min().orElseThrow();
-            HistoryReader reader = histories.after(namespace, reached);
-            for (int i = 0; i < TURN && connection.hasRoom(); i++) {
-                Changes next = reader.next();
-                if (next == null) {
-                    index.all(namespace, this::goLive);
-                    return;
-                }
-                watches.deliver(index, namespace, next);
-                reached = next.revision();
-            }
-            reading.clear();
-            index.all(namespace, reading::add); // excludes watches that had no room
-            for (Watch watch : reading) {
-                if (watch.cursor <= reached) {
-                    OpenWatches.leaveBehind(index, watch, reached);
-                }
-            }
-            turns.wantTurn().run();
-        }
-    }
-
-    private void goLive(Watch watch) {
-        watches.goLive(watch);
-        if (turns.hasQueuedEvents().getAsBoolean()) { // the apply thread may not have seen this watch
-            turns.wantTurn().run();
-        }
+    private void deliver(Lane lane, Changes changes, Budget budget) {
+        long reading = (long) (Budget.ITEM + Budget.LOOKUP) * changes.events().size();
+        Budget sending = new Budget(Budget.SHARE + reading + (long) Budget.ITEM * lane.connection.behind.size());
+        budget.spend(reading);
+        delivery.deliver(lane.reading, lane.namespace, changes, (_, steps) -> {
+            boolean isPaid = !sending.isSpent();
+            sending.spend(steps);
+            budget.spend(isPaid ? steps : Budget.LOOKUP);
+            return isPaid;
+        });
     }
 
     private void compact(Watch watch) {
         counters.count(Counter.WATCHES_COMPACTED);
-        long oldest = histories.floor(watch.namespace);
+        long oldest = histories.floor(watch.namespace());
         watches.end(
                 watch,
                 new Refused(
                         ErrorCode.COMPACTED,
-                        "this node's history of namespace " + watch.namespace + " goes back to revision " + oldest
-                                + ", and the watch is at " + watch.cursor,
+                        "this node's history of namespace " + watch.namespace() + " goes back to revision " + oldest
+                                + ", and the watch is at " + OpenWatches.positionOf(watch),
                         new Detail.Oldest(new Revision(oldest))));
     }
 
-    /** Sends the next parts of the initial state. */
-    private void sendState(Watch watch) {
-        InitialState initial = watch.initial;
-        if (initial == null || initial.isLost()) {
+    // ---- initial states
+
+    /** Sends at least one part, so that a long pass does not keep states waiting. */
+    private void sendStates(Lane lane, Budget budget) {
+        while (!lane.loading.isEmpty() && hasRoom(lane.connection)) {
+            Watch watch = lane.loading.getFirst();
+            InitialState state = Objects.requireNonNull(watch.initial);
+            if (state.sendPart(watch, window, budget, scheduler.nanoTime())) {
+                watch.initial = null;
+            }
+            watches.leaveBehind(watch, watch.cursor); // to the end of the line, or to the history
+            if (budget.isSpent()) {
+                return;
+            }
+        }
+    }
+
+    /** Ends a watch whose client has stopped reading the initial state, because an old state keeps replaced values in memory. */
+    void expireState(Watch watch) {
+        InitialState state = watch.initial;
+        if (state == null) {
+            return;
+        }
+        long now = scheduler.nanoTime();
+        long idleSeconds = TimeUnit.NANOSECONDS.toSeconds(now - state.sentNanos());
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(now - state.begunNanos());
+        boolean isOld = watch.cursor < histories.floor(watch.namespace());
+        if (idleSeconds >= STATE_SECONDS_MAX
+                || (isOld && (idleSeconds >= OLD_STATE_SECONDS_MAX || seconds >= STATE_SECONDS_MAX))) {
             watches.end(
                     watch,
                     new Refused(
                             ErrorCode.VIEW_EXPIRED,
-                            "the initial state was not read within " + HeldStates.HELD_MILLIS / 1000
-                                    + " s, or too many are being read at once; start the watch again"));
-            return;
+                            "the initial state was not read in time: it is " + seconds
+                                    + " s old; start the watch again"));
         }
-        while (watch.hasRoom()) {
-            if (initial.sendPart(watch)) {
-                OpenWatches.dropState(watch);
-                watch.phase = Watch.Phase.BEHIND;
-                return;
-            }
-        }
-        initial.hold();
     }
 }

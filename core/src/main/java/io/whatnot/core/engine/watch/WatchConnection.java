@@ -5,8 +5,8 @@ import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
-import io.whatnot.core.wire.UnreadBytes;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
-/** The server side of one client: its watches, and the sink for its replies. */
-final class WatchConnection implements UnreadBytes.Client {
+/** The server side of one client: its watches, and the sink for its replies. Used by the hub's thread. */
+final class WatchConnection {
     private final WatchSink sink;
     final Peer peer;
     private final LongSupplier clusterId;
@@ -23,48 +23,46 @@ final class WatchConnection implements UnreadBytes.Client {
     /** The watches that are not live. */
     final Set<Watch> behind = new LinkedHashSet<>();
 
+    /** By namespace. */
+    final Map<String, Lane> lanes = new LinkedHashMap<>();
+
     /** The member endpoints last sent to the client. */
     List<String> toldMembers = List.of();
 
     private final AtomicBoolean cutOff = new AtomicBoolean();
     private final Counters counters;
-    private final UnreadBytes unread;
-    /** Whether a catch-up task is queued for this connection. Used only by the hub's thread. */
-    boolean catchUpWanted;
 
-    WatchConnection(WatchSink sink, Peer peer, LongSupplier clusterId, Counters counters, UnreadBytes unread) {
+    WatchConnection(WatchSink sink, Peer peer, LongSupplier clusterId, Counters counters) {
         this.counters = counters;
-        this.unread = unread;
         this.sink = sink;
         this.peer = peer;
         this.clusterId = clusterId;
     }
 
+    Lane laneOf(String namespace) {
+        return lanes.computeIfAbsent(namespace, _ -> new Lane(this, namespace));
+    }
+
     boolean hasRoom() {
-        return sink.hasRoom();
+        return sink.hasRoom() && !isCutOff();
+    }
+
+    long unreadBytes() {
+        return sink.unreadBytes();
     }
 
     /** Sends a reply. Events need no cluster id, because the start of their watch came first and had it. */
     void send(V1.WatchReply content) {
-        V1.WatchReply reply = content.hasEvents()
-                ? content
-                : content.toBuilder().setClusterId(clusterId.getAsLong()).build();
-        sink.send(reply);
-        unread.sentTo(this);
+        sink.send(
+                content.hasEvents()
+                        ? content
+                        : content.toBuilder()
+                                .setClusterId(clusterId.getAsLong())
+                                .build());
     }
 
-    /** The stream is over. */
-    void closed() {
-        unread.forget(this);
-    }
-
-    @Override
-    public long unreadBytes() {
-        return sink.unreadBytes();
-    }
-
-    @Override
-    public void cutOff(StreamFailure why) {
+    /** Ends the stream of a client that has exceeded a limit. Thread-safe. */
+    void cutOff(StreamFailure why) {
         if (end(why)) {
             counters.count(Counter.CONNECTIONS_CUT_OFF);
         }

@@ -4,8 +4,8 @@ import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.base.Greeting;
+import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.engine.read.CatchUp;
-import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
@@ -20,7 +20,6 @@ import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.UnreadBytes;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -33,18 +32,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers events to the watches on this node, whether it is a leader, follower or learner.
  *
- * <p>The apply thread adds an entry's effects to the {@link EventQueue}, and itself sends only a few events to a few
- * watches. The hub's own thread does the rest, never at the same time. That thread wakes if a watch may match, or to
- * store a batch of events in the {@link Histories}. A live watch gets
- * events as entries are applied. A watch falls behind if it has no credit or its connection is full. It then delays no
- * other watch, and is served from the history when there is room again. If the history no longer covers its position,
- * it ends with COMPACTED. Events are never skipped silently.
+ * <p>The apply thread adds an entry's effects to the {@link EventQueue}, and itself sends only a few events to a few watches. The hub's
+ * own thread does the rest, never at the same time. That thread wakes if a watch may match, or to store a batch of events.
  *
- * <p>All events of a revision are sent together, whatever their size. So a watch's credit and a connection's buffer
- * limit can be exceeded by at most one revision.
+ * <p>The hub works in short turns. Each turn first stores all queued events in the {@link Histories}, and sends them to the live watches
+ * within a {@link LiveBudget}. Then it runs a share of the clients' {@linkplain WatchCalls calls}, and serves a share of the watches
+ * that are {@linkplain WatchCatchUp behind}. So a crowd of watches falls behind on its own, and delays the others by one turn. If the
+ * history no longer covers a watch's position, the watch ends with COMPACTED. Events are never skipped silently.
  *
- * <p>This class dispatches events and sends progress. {@link WatchCalls} takes the clients' calls, {@link WatchStarts}
- * starts their watches, and {@link WatchCatchUp} serves the watches that are behind.
+ * <p>All events of a revision are sent together, whatever their size. So a watch's credit, a connection's buffer and the {@link
+ * SendWindow} can be exceeded by at most one revision.
  */
 public final class WatchHub {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
@@ -59,10 +56,10 @@ public final class WatchHub {
     private final Histories histories;
     private final Counters counters;
     private final Scheduler scheduler;
-    private final UnreadBytes unread;
     private final SerialExecutor executor;
 
     private final OpenWatches watches;
+    private final Delivery delivery;
     private final WatchCatchUp catchingUp;
     private final WatchCalls calls;
 
@@ -71,9 +68,6 @@ public final class WatchHub {
     private volatile long added;
 
     private final AtomicBoolean turnWanted = new AtomicBoolean();
-
-    /** All events up to this revision have been sent to the live watches. */
-    private long dispatched;
 
     /** The number of watches that are behind, and their largest lag, as of the last progress notification. */
     private volatile int behindCount;
@@ -87,7 +81,7 @@ public final class WatchHub {
             LongSupplier clusterId,
             NamespaceStateMachine machine,
             Histories.Bounds history,
-            HeldStates heldStates,
+            HeapBudget heap,
             CatchUp catchUp,
             AccessGate accessGate,
             Counters counters,
@@ -100,14 +94,23 @@ public final class WatchHub {
         this.queue = new EventQueue(history.totalBytesMax() / 2);
         this.counters = counters;
         this.scheduler = scheduler;
-        this.unread = unread;
-        this.executor = new SerialExecutor(executor);
-        this.watches = new OpenWatches(counters);
-        Turns turns = new Turns(this.executor, this::tellAll, this::wantTurn, () -> !queue.isEmpty());
-        this.catchingUp = new WatchCatchUp(watches, histories, turns, counters);
-        WatchStarts starts =
-                new WatchStarts(watches, histories, turns, machine, heldStates, catchUp, accessGate, counters);
-        this.calls = new WatchCalls(clusterName, watches, starts, catchingUp, this.executor, counters);
+        this.executor = new SerialExecutor(executor, 1); // the watches of keys share the thread
+        this.watches = new OpenWatches(counters, this::wantTurn);
+        SendWindow window = new SendWindow(heap.unreadEventBytes(), scheduler, this.executor, watches::resume);
+        this.delivery = new Delivery(watches, window);
+        this.catchingUp = new WatchCatchUp(watches, histories, delivery, window, scheduler, counters);
+        WatchStarts starts = new WatchStarts(
+                watches,
+                histories,
+                this.executor,
+                machine,
+                heap.watchBytes(),
+                scheduler,
+                catchUp,
+                accessGate,
+                counters);
+        this.calls =
+                new WatchCalls(clusterName, watches, starts, window, unread, this.executor, this::wantTurn, counters);
     }
 
     /** How many watches there are. */
@@ -160,14 +163,7 @@ public final class WatchHub {
 
     /** A few events for a few watches take less time on this thread than it takes to wake the hub's. */
     private boolean toldAtOnce() {
-        return watches.count() <= AT_ONCE_WATCHES_MAX
-                && queue.isShort()
-                && executor.runIfIdle(() -> {
-                    tellAll();
-                    if (watches.connections.stream().anyMatch(connection -> !connection.behind.isEmpty())) {
-                        wantTurn();
-                    }
-                });
+        return watches.count() <= AT_ONCE_WATCHES_MAX && queue.isShort() && executor.runIfIdle(this::tellAll);
     }
 
     private static boolean hasEventsBefore(long epoch, Applied applied) {
@@ -190,7 +186,7 @@ public final class WatchHub {
             }
         }
         for (WatchEvent event : applied.events()) {
-            if (watches.live.hasMatching(event.namespace(), event.path(), event.change())) {
+            if (watches.live.hasMatching(event)) {
                 return true;
             }
         }
@@ -205,7 +201,7 @@ public final class WatchHub {
     }
 
     private void wantTurn() {
-        if (turnWanted.compareAndSet(false, true)) {
+        if (!turnWanted.get() && turnWanted.compareAndSet(false, true)) {
             executor.execute(this::turn);
         }
     }
@@ -215,45 +211,52 @@ public final class WatchHub {
     private void turn() {
         turnWanted.set(false);
         tellAll();
-        new ArrayList<>(watches.connections).forEach(catchingUp::serve);
+        boolean hasCalls = calls.serve();
+        if (catchingUp.serve() || hasCalls) {
+            wantTurn();
+        }
     }
 
-    /** Stores all queued events and sends them to the live watches. */
+    /** Stores the queued events and sends them to the live watches. Those that arrive meanwhile are left for the next turn. */
     private void tellAll() {
         long upTo = added; // read before polling: all events up to this revision are already queued
-        for (EventQueue.Item next = queue.poll(); next != null; next = queue.poll()) {
-            if (next instanceof EventQueue.Gap gap) {
-                startAgain(gap.take());
-            } else if (next instanceof EventQueue.Entry entry) {
-                if (queue.isLong() && !watches.live.isEmpty()) {
-                    leaveAllBehind(); // sending many events in batches from the history is faster
-                }
-                try {
-                    dispatch(store(entry), entry.accessChanges());
-                    dispatched = Math.max(dispatched, entry.revision());
-                } catch (RuntimeException | AssertionError | StackOverflowError bug) {
-                    LOG.error(
-                            "revision {} could not be sent to watches: all watches start again", entry.revision(), bug);
-                    counters.count(Counter.OBSERVER_FAILURES);
-                    startAgain(entry.revision());
-                }
+        LiveBudget budget = new LiveBudget();
+        for (EventQueue.Item next = queue.poll();
+                next != null;
+                next = watches.dispatched > upTo ? null : queue.poll()) {
+            switch (next) {
+                case EventQueue.Gap gap -> startAgain(gap.take());
+                case EventQueue.Entry entry -> tell(entry, budget);
             }
         }
-        dispatched = Math.max(dispatched, upTo);
+        watches.dispatched = Math.max(watches.dispatched, upTo);
+    }
+
+    private void tell(EventQueue.Entry entry, LiveBudget budget) {
+        try {
+            dispatch(store(entry), entry.accessChanges(), budget);
+            watches.dispatched = Math.max(watches.dispatched, entry.revision());
+        } catch (RuntimeException | AssertionError | StackOverflowError bug) {
+            LOG.error("revision {} could not be sent to watches: all watches start again", entry.revision(), bug);
+            counters.count(Counter.OBSERVER_FAILURES);
+            startAgain(entry.revision());
+        }
     }
 
     /** Adds an entry to the histories, and returns what the live watches may need of it, in order. */
     private List<Histories.Dispatch> store(EventQueue.Entry entry) {
+        for (String namespace : entry.lost()) {
+            histories.skipTo(namespace, entry.revision());
+            watches.leaveAllBehind(namespace);
+        }
         List<Histories.Dispatch> stored = histories.add(entry.events(), entry.dropped());
         int others = stored.size();
         for (KeyRevision keys : entry.keys()) {
             histories.addKeys(keys);
-            if (watches.live.hasAny(keys.namespace())) {
-                if (keys.isTooLarge()) {
-                    leaveAllBehind(); // the history then ends the watches of this namespace
-                } else {
-                    stored.add(new Histories.Dispatch(keys.namespace(), RecentKeyRevisions.changesOf(keys)));
-                }
+            if (keys.isTooLarge()) {
+                watches.leaveAllBehind(keys.namespace());
+            } else if (watches.live.hasAny(keys.namespace())) {
+                stored.add(new Histories.Dispatch(keys.namespace(), RecentKeyRevisions.changesOf(keys)));
             }
         }
         if (others > 0 && stored.size() > others) {
@@ -263,21 +266,21 @@ public final class WatchHub {
     }
 
     /** Sends an entry's events to the live watches. A change of rights already applies to its own revision. */
-    private void dispatch(List<Histories.Dispatch> added, List<Applied.AccessChange> accessChanges) {
+    private void dispatch(List<Histories.Dispatch> added, List<Applied.AccessChange> accessChanges, LiveBudget budget) {
         int next = 0;
         for (Applied.AccessChange change : accessChanges) {
             for (; next < added.size() && added.get(next).changes().revision() < change.revision(); next++) {
-                watches.deliver(
-                        watches.live,
-                        added.get(next).namespace(),
-                        added.get(next).changes());
+                deliver(added.get(next), budget);
             }
             watches.reviseRights(change.revision(), change.access());
         }
         for (; next < added.size(); next++) {
-            watches.deliver(
-                    watches.live, added.get(next).namespace(), added.get(next).changes());
+            deliver(added.get(next), budget);
         }
+    }
+
+    private void deliver(Histories.Dispatch dispatch, LiveBudget budget) {
+        delivery.deliver(watches.live, dispatch.namespace(), dispatch.changes(), budget);
     }
 
     /** Restarts the histories, because events up to {@code revision} are missing on this node. */
@@ -285,27 +288,15 @@ public final class WatchHub {
         State state = machine.state();
         watches.reviseRights(state.revision(), state.access());
         histories.restart(revision);
-        leaveAllBehind();
-        dispatched = Math.max(dispatched, revision);
-    }
-
-    /** Switches all live watches to reading from the history until they have caught up. */
-    private void leaveAllBehind() {
-        for (WatchConnection connection : watches.connections) {
-            for (Watch watch : connection.watches.values()) {
-                if (watch.phase == Watch.Phase.LIVE) {
-                    OpenWatches.leaveBehind(watches.live, watch, Math.max(watch.cursor, dispatched));
-                }
-            }
-        }
-        wantTurn();
+        watches.live.namespaces().forEach(watches::leaveAllBehind);
+        watches.dispatched = Math.max(watches.dispatched, revision);
     }
 
     /** Sends progress to every connection. Schedules the next run first, in case this run fails. */
     private void progress() {
         scheduleProgress();
         tellAll();
-        countBehind();
+        checkBehind();
         State state = machine.state();
         for (WatchConnection connection : watches.connections) {
             StreamFailure expiry = Greeting.expiry(connection.peer, scheduler, state);
@@ -313,7 +304,7 @@ public final class WatchHub {
                 connection.end(expiry);
             } else if (connection.hasRoom() && !connection.watches.isEmpty()) {
                 V1.Progress.Builder progress = V1.Progress.newBuilder()
-                        .setRevision(dispatched)
+                        .setRevision(watches.dispatched)
                         .setTime(state.timeMillis())
                         .addAllBehind(connection.behind.stream()
                                 .map(watch -> watch.id)
@@ -328,19 +319,22 @@ public final class WatchHub {
         }
     }
 
-    private void countBehind() {
+    /** Counts the watches that are behind, and ends those whose initial state has expired. */
+    private void checkBehind() {
         int count = 0;
-        long oldest = dispatched;
+        long oldest = watches.dispatched;
         for (WatchConnection connection : watches.connections) {
-            for (Watch watch : connection.behind) {
-                if (watch.phase == Watch.Phase.BEHIND) {
+            for (Watch watch : List.copyOf(connection.behind)) {
+                if (watch.initial != null) {
+                    catchingUp.expireState(watch);
+                } else if (watch.phase != Watch.Phase.WAITING) {
                     count++;
-                    oldest = Math.min(oldest, watch.cursor);
+                    oldest = Math.min(oldest, OpenWatches.positionOf(watch));
                 }
             }
         }
         behindCount = count;
-        revisionsBehind = dispatched - oldest;
+        revisionsBehind = watches.dispatched - oldest;
     }
 
     private void scheduleProgress() {
@@ -368,7 +362,7 @@ public final class WatchHub {
     }
 
     private WatchConnection connect(WatchSink sink, Peer peer) {
-        WatchConnection connection = new WatchConnection(sink, peer, clusterId, counters, unread);
+        WatchConnection connection = new WatchConnection(sink, peer, clusterId, counters);
         executor.execute(() -> {
             watches.connections.add(connection);
             if (progressTimer == null) {

@@ -5,7 +5,6 @@ import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.read.CatchUp;
-import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
@@ -13,17 +12,24 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.time.Scheduler;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Checks new watches, and gives them their first position. Used by the hub's thread. */
 final class WatchStarts {
     /** The maximum number of watches per connection. */
     static final int WATCHES_MAX = 10_000;
 
+    /** The last quarter of the memory for watches is only for connections that have fewer than this. */
+    private static final int FEW_WATCHES = 100;
+
     private final OpenWatches watches;
     private final Histories histories;
-    private final Turns turns;
+    private final Executor executor;
     private final NamespaceStateMachine machine;
-    private final HeldStates heldStates;
+    private final long bytesMax;
+    private final Scheduler scheduler;
     private final CatchUp catchUp;
     private final AccessGate accessGate;
     private final Counters counters;
@@ -31,17 +37,19 @@ final class WatchStarts {
     WatchStarts(
             OpenWatches watches,
             Histories histories,
-            Turns turns,
+            Executor executor,
             NamespaceStateMachine machine,
-            HeldStates heldStates,
+            long bytesMax,
+            Scheduler scheduler,
             CatchUp catchUp,
             AccessGate accessGate,
             Counters counters) {
         this.watches = watches;
         this.histories = histories;
-        this.turns = turns;
+        this.executor = executor;
         this.machine = machine;
-        this.heldStates = heldStates;
+        this.bytesMax = bytesMax;
+        this.scheduler = scheduler;
         this.catchUp = catchUp;
         this.accessGate = accessGate;
         this.counters = counters;
@@ -66,14 +74,9 @@ final class WatchStarts {
             watches.refuse(connection, id, Answer.refusal(e));
             return;
         }
-        if (connection.watches.size() >= WATCHES_MAX) {
-            watches.refuse(
-                    connection,
-                    id,
-                    new Refused(
-                            ErrorCode.RESOURCE_EXHAUSTED,
-                            "the connection has " + WATCHES_MAX
-                                    + " watches, which is the limit; stop some of them first"));
+        String limit = exceededLimit(connection);
+        if (limit != null) {
+            watches.refuse(connection, id, new Refused(ErrorCode.RESOURCE_EXHAUSTED, limit));
             return;
         }
         watches.add(watch);
@@ -84,9 +87,21 @@ final class WatchStarts {
         } else {
             catchUp.whenApplied(
                     least,
-                    state -> turns.executor().execute(() -> begin(watch, start)),
-                    () -> turns.executor().execute(() -> watches.end(watch, catchUp.refusal(least))));
+                    state -> executor.execute(() -> begin(watch, start)),
+                    () -> executor.execute(() -> watches.end(watch, catchUp.refusal(least))));
         }
+    }
+
+    private @Nullable String exceededLimit(WatchConnection connection) {
+        int own = connection.watches.size();
+        if (own >= WATCHES_MAX) {
+            return "the connection has " + WATCHES_MAX + " watches, which is the limit; stop some of them first";
+        }
+        if (watches.bytes() >= (own < FEW_WATCHES ? bytesMax : bytesMax - bytesMax / 4)) {
+            return "the " + watches.count() + " watches of this node fill their share of its heap (" + (bytesMax >> 20)
+                    + " MiB); replace many watches by a recursive one, or give the nodes a larger heap";
+        }
+        return null;
     }
 
     /** Starts the watch, once this node has applied the revision that the watch requires. */
@@ -94,11 +109,10 @@ final class WatchStarts {
         if (watch.phase == Watch.Phase.ENDED) {
             return;
         }
-        turns.tellAll().run(); // so that the histories are as new as the state, or newer
         State state = machine.state();
         Refused denied = accessGate.isClosed(state)
                 ? (Refused) Answer.accessAwaited().result()
-                : watch.revise(state.revision(), state.access());
+                : watch.revise(state.revision(), state.access(), selection -> watch.selection = selection);
         if (denied != null) {
             watches.end(watch, denied);
             return;
@@ -110,19 +124,20 @@ final class WatchStarts {
                     new Refused(
                             ErrorCode.COMPACTED,
                             "revision " + after + " is not in the epoch of this node's revision " + state.revision(),
-                            new Detail.Oldest(new Revision(histories.floor(watch.namespace)))));
+                            new Detail.Oldest(new Revision(histories.floor(watch.namespace())))));
             return;
         }
         watch.cursor = after;
-        if (start.getInitialState()) {
-            watch.phase = Watch.Phase.STATE;
-            watch.initial = new InitialState(state, watch, heldStates);
-        } else {
-            watch.phase = Watch.Phase.BEHIND;
-        }
         watch.connection.send(V1.WatchReply.newBuilder()
                 .setStarted(V1.Started.newBuilder().setWatch(watch.id).setAfter(watch.cursor))
                 .build());
-        turns.wantTurn().run();
+        if (start.getInitialState()) {
+            watch.initial = new InitialState(state, watch.selection, scheduler.nanoTime());
+        }
+        if (watch.initial == null && after >= watches.dispatched) {
+            watches.goLive(watch);
+        } else {
+            watches.leaveBehind(watch, after);
+        }
     }
 }

@@ -9,9 +9,10 @@
  *   <li>The state machine returns the events of an entry. The apply thread puts them into {@code EventQueue}. It takes
  *       the next two steps itself if there are only a few events and watches; otherwise the hub's thread does.
  *   <li>{@code WatchHub} stores each event in the {@code EventHistory} of its namespace.
- *   <li>{@code WatchIndex} finds the matching watches. Each connection's {@code WatchSink} gets one shared message,
- *       with the ids of its watches.
- *   <li>{@code WatchCatchUp} later serves a watch without room or credit from the history, or ends it with COMPACTED.
+ *   <li>{@code WatchIndex} finds the matching watches, in groups with the same {@code Selection}. {@code Delivery} gives each
+ *       connection's {@code WatchSink} one shared message, with the ids of its watches.
+ *   <li>A watch without credit, room or budget moves to its connection's {@code Lane}. {@code WatchCatchUp} serves the lanes in turn
+ *       from the history, or ends a watch with COMPACTED.
  *   <li>In the client, {@code WatchStream} finds a node for each watch, and another one after a failure.
  *       {@code ClientSubscription} keeps the {@code Position} of a watch, collects whole revisions, and gives credit.
  *   <li>{@code ListenerSubscription} posts each revision to a {@code Mailbox}, which calls the listener. The listeners

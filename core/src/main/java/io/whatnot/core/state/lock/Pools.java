@@ -198,6 +198,19 @@ public final class Pools {
         return new ArrayList<>(found);
     }
 
+    /** The pools with held claims at and above a path and, if {@code below}, in its subtree. */
+    List<Pool> withClaimsAlong(String namespace, AbsolutePath path, boolean below) {
+        Set<Place> places = new LinkedHashSet<>();
+        for (int depth = 0; depth < path.depth(); depth++) {
+            places.add(new Place(namespace, path.ancestor(depth)));
+        }
+        places.addAll(about(namespace, path, below));
+        return places.stream()
+                .map(pools::get)
+                .filter(pool -> pool != null && !pool.claims.isEmpty())
+                .toList();
+    }
+
     /** The place of the pool that serves a claim. */
     static Place placeOf(String namespace, Target claim) {
         AbsolutePath pool = claim.pool();

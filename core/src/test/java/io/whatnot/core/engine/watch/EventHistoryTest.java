@@ -125,8 +125,8 @@ final class EventHistoryTest {
                 gap = lost.take();
             }
         }
-        assertThat(added).isLessThan(102_000);
-        assertThat(taken).hasSizeGreaterThan(100).hasSizeLessThan(300);
+        assertThat(added).isLessThan(152_000);
+        assertThat(taken).hasSizeGreaterThan(100).hasSizeLessThan(400);
         assertThat(gap).isEqualTo(10_000);
         queue.add(new Applied(1, 10_001, List.of(), List.of(event("n", 10_001, 0, 10)), List.of(), List.of()));
         assertThat(queue.poll()).isInstanceOf(EventQueue.Entry.class);

@@ -5,6 +5,7 @@ import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.engine.read.CatchUp;
 import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.AbsolutePath;
@@ -25,7 +26,6 @@ import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.wire.UnreadBytes;
 import java.util.List;
-import java.util.concurrent.Executor;
 
 /** A watch hub with the machine that it tells of, and one session that changes things there, each in an entry of its own. */
 public final class HubNode {
@@ -38,7 +38,7 @@ public final class HubNode {
     public final HeldStates heldStates = new HeldStates(scheduler);
     public final ScriptedLog log = new ScriptedLog();
     public final CatchUp catchUp = new CatchUp(machine, log, scheduler, Runnable::run);
-    /** Runs nothing but what it is told to, if no other was given. */
+    /** Runs nothing but what it is told to. */
     final ManualExecutor executor = new ManualExecutor();
 
     final WatchHub hub;
@@ -50,13 +50,21 @@ public final class HubNode {
         this(Histories.Bounds.DEFAULT);
     }
 
-    private HubNode(boolean caughtUp) {
+    HubNode(Histories.Bounds bounds) {
+        this(bounds, new HeapBudget(1 << 30));
+    }
+
+    HubNode(Histories.Bounds bounds, HeapBudget heap) {
+        this(bounds, heap, true);
+    }
+
+    private HubNode(Histories.Bounds bounds, HeapBudget heap, boolean caughtUp) {
         hub = new WatchHub(
                 "test",
                 log::clusterId,
                 machine,
-                Histories.Bounds.DEFAULT,
-                heldStates,
+                bounds,
+                heap,
                 catchUp,
                 new AccessGate(),
                 counters,
@@ -71,41 +79,7 @@ public final class HubNode {
 
     /** One that has not caught up with the others yet. */
     public static HubNode justStarted() {
-        return new HubNode(false);
-    }
-
-    HubNode(Histories.Bounds bounds) {
-        hub = new WatchHub(
-                "test",
-                log::clusterId,
-                machine,
-                bounds,
-                heldStates,
-                catchUp,
-                new AccessGate(),
-                counters,
-                scheduler,
-                unread,
-                executor);
-        session = open();
-        catchUp.done();
-    }
-
-    HubNode(Histories.Bounds bounds, Executor threads) {
-        hub = new WatchHub(
-                "test",
-                log::clusterId,
-                machine,
-                bounds,
-                heldStates,
-                catchUp,
-                new AccessGate(),
-                counters,
-                scheduler,
-                unread,
-                threads);
-        session = open();
-        catchUp.done();
+        return new HubNode(Histories.Bounds.DEFAULT, HeapBudget.own(), false);
     }
 
     private long open() {

@@ -336,7 +336,7 @@ class WatchCatchUpTest {
         node.settle();
         long first = node.revision() + 1;
         int[] count = {0};
-        while (count[0] < EventQueue.LONG) {
+        while (count[0] < 20_000) {
             node.put("/a", "" + count[0]++);
         }
         // While the hub is at the first, two more come, of which one finds no room; at the second, one that does.

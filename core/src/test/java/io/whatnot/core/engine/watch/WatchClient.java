@@ -109,6 +109,15 @@ public final class WatchClient {
         return elements;
     }
 
+    /** The locks of a watch's initial state, each as {@code CHANGE path}. */
+    List<String> locks(long id) {
+        return stream.frames.stream()
+                .filter(reply -> reply.hasState() && reply.getState().getWatch() == id)
+                .flatMap(reply -> reply.getState().getLocksList().stream())
+                .map(WatchClient::words)
+                .toList();
+    }
+
     public boolean isStateWhole(long id) {
         return stream.frames.stream()
                 .anyMatch(reply -> reply.hasState()

@@ -3,7 +3,6 @@ package io.whatnot.core.engine.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.base.Counters.Counter;
-import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AdminCommand;
@@ -450,7 +449,7 @@ class WatchHubTest {
         }
         client.start(1, WatchClient.watching("/").setInitialState(true).setCredit(100));
         node.settle();
-        node.scheduler.pass(HeldStates.HELD_MILLIS + 1);
+        node.scheduler.pass(WatchCatchUp.STATE_SECONDS_MAX * 1_000);
         client.credit(1, WatchClient.PLENTY);
         node.settle();
         assertThat(client.endCode(1)).isEqualTo(ErrorCode.VIEW_EXPIRED);

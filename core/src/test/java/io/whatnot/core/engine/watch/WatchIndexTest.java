@@ -2,89 +2,105 @@ package io.whatnot.core.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.engine.FakeStream;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
-import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
-import java.util.EnumSet;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Target;
+import io.whatnot.core.model.Token;
+import io.whatnot.core.model.WatchEvent;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.Peer;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Who is to be told of what happens at a path, and what it costs to find out. */
+/** Which watches an event may concern. */
 final class WatchIndexTest {
-    private static final int TRIES = 20_000;
+    private final WatchConnection connection =
+            new WatchConnection(new FrameSink(new FakeStream<>()), Peer.HERE, () -> 0, new Counters());
+    private final WatchIndex index = new WatchIndex();
 
-    private static AbsolutePath path(String text) {
-        return AbsolutePath.parse(text);
+    static WatchEvent lock(Target target) {
+        return new WatchEvent(
+                HubNode.NAMESPACE,
+                new Revision(1),
+                0,
+                target.path(),
+                Change.LOCKED,
+                Cause.REQUEST,
+                Actor.CLUSTER,
+                0,
+                null,
+                null,
+                0,
+                new Token(1),
+                target,
+                "");
     }
 
-    private static List<String> matching(WatchIndex<String> index, String path) {
-        List<String> found = new ArrayList<>();
-        index.matching("n", path(path), found::add);
+    private Watch add(V1.StartWatch.Builder start) {
+        Watch watch = Watch.of(connection, 1, start.build());
+        index.add(watch);
+        return watch;
+    }
+
+    private Watch add(String path, boolean recursive) {
+        return add(WatchClient.watching(path).setRecursive(recursive));
+    }
+
+    private List<Watch> matching(Target target) {
+        List<Watch> found = index.matching(HubNode.NAMESPACE, List.of(new SharedEvent(lock(target)))).stream()
+                .flatMap(match -> match.watches().stream())
+                .toList();
+        assertThat(found.isEmpty() || index.hasMatching(lock(target)))
+                .as("the quick check agrees")
+                .isTrue();
         return found;
     }
 
     @Test
-    void thoseOfThePathItselfAndTheRecursiveOnesAtOrAboveItAreFoundAndNoOthers() {
-        WatchIndex<String> index = new WatchIndex<>(watch -> EnumSet.allOf(Change.class));
-        index.add("n", path("/"), true, "all");
-        index.add("n", path("/"), false, "root");
-        index.add("n", path("/a"), true, "below a");
-        index.add("n", path("/a"), false, "a");
-        index.add("n", path("/a/b"), false, "b");
-        index.add("n", path("/a/b/c"), true, "below c");
-        index.add("m", path("/a/b"), true, "elsewhere");
+    void anEventConcernsTheWatchesOfItsPathAndTheRecursiveOnesAbove() {
+        Watch all = add("/", true);
+        add("/", false);
+        Watch belowA = add("/a", true);
+        Watch a = add("/a", false);
+        Watch b = add("/a/b", false);
+        add("/a/b/c", true);
+        add(WatchClient.watching("/a/b").setNamespace("m"));
 
-        assertThat(matching(index, "/a/b")).containsExactlyInAnyOrder("all", "below a", "b");
-        assertThat(matching(index, "/a")).containsExactlyInAnyOrder("all", "below a", "a");
-        assertThat(matching(index, "/x/y")).containsExactly("all");
+        assertThat(matching(Target.element("/a/b"))).containsExactlyInAnyOrder(all, belowA, b);
+        assertThat(matching(Target.element("/a"))).containsExactlyInAnyOrder(all, belowA, a);
+        assertThat(matching(Target.element("/x/y"))).containsExactly(all);
 
-        index.remove("n", path("/a"), true, "below a");
-        assertThat(matching(index, "/a/b")).containsExactlyInAnyOrder("all", "b");
+        assertThat(index.remove(belowA)).isTrue();
+        assertThat(index.remove(belowA)).isFalse();
+        assertThat(matching(Target.element("/a/b"))).containsExactlyInAnyOrder(all, b);
+    }
+
+    @Test
+    void aPrefixLockAlsoConcernsTheWatchesBelowThatWantLocks() {
+        Watch b = add("/a/b", false);
+        Watch d = add("/a/c/d", true);
+        add("/ab", true);
+        add(WatchClient.watching("/a/e").addChanges(V1.Change.CHANGE_EDITED));
+
+        assertThat(matching(Target.prefix("/a"))).containsExactlyInAnyOrder(b, d);
+        assertThat(matching(Target.element("/a"))).isEmpty();
+
+        index.remove(b);
+        assertThat(matching(Target.prefix("/a"))).containsExactly(d);
     }
 
     @Test
     void aChangeThatNoWatchWantsMattersToNobody() {
-        WatchIndex<Change> index = new WatchIndex<>(Set::of);
-        index.add("n", path("/a"), true, Change.ADDED);
-        index.add("n", path("/a/b"), false, Change.EDITED);
-        assertThat(index.hasMatching("n", path("/a/b"), Change.ADDED)).isTrue();
-        assertThat(index.hasMatching("n", path("/a/b"), Change.EDITED)).isTrue();
-        assertThat(index.hasMatching("n", path("/a/c"), Change.EDITED)).isFalse();
-        assertThat(index.hasMatching("n", path("/a/b"), Change.LOCKED)).isFalse();
+        add(WatchClient.watching("/a").addChanges(V1.Change.CHANGE_ADDED));
+        Watch locks = add(WatchClient.watching("/a/b").addChanges(V1.Change.CHANGE_LOCKED));
+        assertThat(index.hasMatching(lock(Target.element("/a/b")))).isTrue();
+        assertThat(index.hasMatching(lock(Target.element("/a/c")))).isFalse();
 
-        index.remove("n", path("/a"), true, Change.ADDED);
-        assertThat(index.hasMatching("n", path("/a/b"), Change.ADDED)).isFalse();
-    }
-
-    @Test
-    void findingThemDoesNotGrowWithTheWatchesOfOtherPaths() {
-        long few = cpuNanos(10);
-        long many = cpuNanos(100_000);
-        // Were they looked at one by one it would be thousands of times as much.
-        assertThat(many).isLessThan(20 * few + 100_000_000);
-    }
-
-    /** The least that so many searches took, of a few times. */
-    private static long cpuNanos(int others) {
-        WatchIndex<String> index = new WatchIndex<>(watch -> EnumSet.allOf(Change.class));
-        index.add("n", path("/a/b"), true, "wanted");
-        for (int i = 0; i < others; i++) {
-            index.add("n", path("/a/o" + i), true, "other");
-            index.add("n", path("/a/b/below/o" + i), false, "other");
-        }
-        AbsolutePath changed = path("/a/b/c");
-        long least = Long.MAX_VALUE;
-        for (int round = 0; round < 3; round++) {
-            int[] found = {0};
-            long begun = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-            for (int i = 0; i < TRIES; i++) {
-                index.matching("n", changed, watch -> found[0]++);
-            }
-            least = Math.min(least, ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begun);
-            assertThat(found[0]).isEqualTo(TRIES);
-        }
-        return least;
+        index.remove(locks);
+        assertThat(index.hasMatching(lock(Target.element("/a/b")))).isFalse();
     }
 }

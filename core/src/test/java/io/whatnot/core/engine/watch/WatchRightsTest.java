@@ -10,16 +10,19 @@ import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Role;
+import io.whatnot.core.model.Target;
 import io.whatnot.core.model.TokenKey;
 import io.whatnot.core.model.User;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
+import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.wire.Peer;
-import io.whatnot.core.wire.UnreadBytes;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a watch tells under access control. */
@@ -48,10 +51,10 @@ final class WatchRightsTest {
         machine.apply(new Entry(1, List.of(begin), FeatureLevel.NEWEST));
         Watch watch = watchOfAnn("/a", true);
 
-        assertThat(watch.revise(1, machine.state().access())).isNull();
+        assertThat(revise(watch, 1, machine.state().access())).isNull();
 
-        assertThat(watch.mayTell(AbsolutePath.parse("/a/b"))).isTrue();
-        assertThat(watch.mayTell(AbsolutePath.parse("/a/secret/b"))).isFalse();
+        assertThat(watch.selection.shows(AbsolutePath.parse("/a/b"))).isTrue();
+        assertThat(watch.selection.shows(AbsolutePath.parse("/a/secret/b"))).isFalse();
     }
 
     @Test
@@ -62,13 +65,13 @@ final class WatchRightsTest {
         root.grant("ann", "team");
         Watch watch = watchOfAnn("/", true);
 
-        assertThat(watch.revise(1, machine.state().access())).isNull();
-        assertThat(watch.mayTell(AbsolutePath.parse("/a/b"))).isTrue();
-        assertThat(watch.mayTell(AbsolutePath.ROOT)).isFalse();
-        assertThat(watchOfAnn("/", false).revise(1, machine.state().access())).isNotNull();
+        assertThat(revise(watch, 1, machine.state().access())).isNull();
+        assertThat(watch.selection.shows(AbsolutePath.parse("/a/b"))).isTrue();
+        assertThat(watch.selection.shows(AbsolutePath.ROOT)).isFalse();
+        assertThat(revise(watchOfAnn("/", false), 1, machine.state().access())).isNotNull();
 
         root.deny("team", "/a", Right.WATCH);
-        assertThat(watch.revise(2, machine.state().access())).isNotNull();
+        assertThat(revise(watch, 2, machine.state().access())).isNotNull();
     }
 
     @Test
@@ -80,20 +83,36 @@ final class WatchRightsTest {
         root.grant("ann", "team");
         root.grant("ann", "all");
         Watch watch = watchOfAnn("/", true);
-        assertThat(watch.revise(1, machine.state().access())).isNull();
+        assertThat(revise(watch, 1, machine.state().access())).isNull();
 
         root.revokeRole("ann", "all");
 
-        assertThat(watch.revise(2, machine.state().access())).isNotNull();
+        assertThat(revise(watch, 2, machine.state().access())).isNotNull();
+    }
+
+    @Test
+    void aPrefixLockIsVisibleToThoseWhoMayWatchAnythingThatItCovers() {
+        Machine machine = new Machine().found(FeatureLevel.NEWEST).controlAccess("root");
+        Client root = machine.openAs("root").in(HubNode.NAMESPACE);
+        root.allow("team", "/a/b/c", Right.WATCH);
+        root.grant("ann", "team");
+        Watch watch = watchOfAnn("/a", true);
+        revise(watch, 1, machine.state().access());
+
+        assertThat(Stream.of("/", "/a", "/a/b", "/a/b/c/d", "/a/x", "/y"))
+                .filteredOn(path -> watch.selection.matches(WatchIndexTest.lock(Target.prefix(path))))
+                .containsExactly("/", "/a", "/a/b", "/a/b/c/d");
+        assertThat(watch.selection.matches(WatchIndexTest.lock(Target.element("/a/b"))))
+                .isFalse();
+    }
+
+    private static Result.Refused revise(Watch watch, long revision, Access access) {
+        return watch.revise(revision, access, selection -> watch.selection = selection);
     }
 
     private static Watch watchOfAnn(String path, boolean recursive) {
-        WatchConnection connection = new WatchConnection(
-                new FrameSink(new FakeStream<>()),
-                Peer.ofUser("ann"),
-                () -> 0,
-                new Counters(),
-                new UnreadBytes(Long.MAX_VALUE));
+        WatchConnection connection =
+                new WatchConnection(new FrameSink(new FakeStream<>()), Peer.ofUser("ann"), () -> 0, new Counters());
         return Watch.of(
                 connection,
                 1,

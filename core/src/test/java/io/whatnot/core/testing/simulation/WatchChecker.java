@@ -1,11 +1,16 @@
 package io.whatnot.core.testing.simulation;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Scope;
+import io.whatnot.core.model.Target;
+import io.whatnot.core.model.Token;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.tree.Elements;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -14,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -129,6 +135,18 @@ public final class WatchChecker implements Commit.Checker {
         return new Watcher(who, namespace, path, recursive, initialState, least);
     }
 
+    private record Held(
+            long session, @Nullable Token token, @Nullable Target target) {
+        static Held of(WatchEvent event) {
+            return new Held(event.actor().session(), event.token(), event.target());
+        }
+    }
+
+    /** Nested leases have the same token and target. */
+    private static Map<Held, Long> counted(Stream<Held> locks) {
+        return locks.collect(Collectors.groupingBy(held -> held, Collectors.counting()));
+    }
+
     /** What one watch was told. */
     public final class Watcher {
         private final String who;
@@ -146,6 +164,9 @@ public final class WatchChecker implements Commit.Checker {
         private long skipped;
         /** What is there as far as it can tell from what it was told; null while it can't. */
         private @Nullable NavigableMap<AbsolutePath, Value> mirror;
+
+        /** The locks that must follow the last state. */
+        private List<Held> dueLocks = List.of();
 
         private Watcher(
                 String who, String namespace, AbsolutePath path, boolean recursive, boolean initialState, long least) {
@@ -165,8 +186,37 @@ public final class WatchChecker implements Commit.Checker {
         }
 
         private boolean matches(WatchEvent event) {
-            return event.namespace().equals(namespace)
-                    && (recursive ? event.path().startsWith(path) : event.path().equals(path));
+            return event.namespace().equals(namespace) && concerns(event.path(), event.target());
+        }
+
+        private boolean concerns(AbsolutePath changed, @Nullable Target target) {
+            return (recursive ? changed.startsWith(path) : changed.equals(path))
+                    || (target != null && target.scope() == Scope.PREFIX && path.startsWith(changed));
+        }
+
+        private List<Held> locksIn(State state) {
+            List<Held> held = new ArrayList<>();
+            for (var entry : state.locks().leases()) {
+                Lease lease = entry.value();
+                lease.targets().stream()
+                        .filter(target -> lease.namespace().equals(namespace) && concerns(target.path(), target))
+                        .forEach(target -> held.add(new Held(lease.id().session(), new Token(lease.token()), target)));
+            }
+            return held;
+        }
+
+        private void requireLocksOfState(long revision, List<WatchEvent> told) {
+            List<Held> expected = dueLocks;
+            dueLocks = List.of();
+            violations.require(
+                    revision == last
+                            && told.stream()
+                                    .allMatch(event ->
+                                            event.change() == Change.LOCKED || event.change() == Change.CLAIMED)
+                            && counted(told.stream().map(Held::of)).equals(counted(expected.stream())),
+                    NAME,
+                    () -> who + " got " + told + " at " + revision + " in place of the locks at " + last + ": "
+                            + expected);
         }
 
         /** It has started, without a state: everything after that revision is to come. */
@@ -199,6 +249,7 @@ public final class WatchChecker implements Commit.Checker {
                     NAME,
                     () -> who + " was told the state of " + revision + " is " + elements + " instead of " + expected);
             mirror = mirrorOf(elements);
+            dueLocks = locksIn(witness.at(revision));
         }
 
         private static NavigableMap<AbsolutePath, Value> mirrorOf(List<ElementView> elements) {
@@ -264,6 +315,10 @@ public final class WatchChecker implements Commit.Checker {
         public void events(long revision, List<WatchEvent> told) {
             delivered++;
             violations.require(!wantsState, NAME, () -> who + " was told events before the state: " + told);
+            if (!dueLocks.isEmpty()) {
+                requireLocksOfState(revision, told);
+                return;
+            }
             if (started) {
                 violations.require(
                         revision > last, NAME, () -> who + " was told " + revision + " after " + last + ": " + told);
@@ -319,6 +374,7 @@ public final class WatchChecker implements Commit.Checker {
         /** It is said to have been told everything up to a revision. */
         public void position(long revision) {
             if (started && !wantsState && revision > last) {
+                violations.require(dueLocks.isEmpty(), NAME, () -> who + " did not get the locks " + dueLocks);
                 nothingBetween(revision + 1);
                 last = revision;
             }

@@ -19,6 +19,7 @@ import io.whatnot.compare.load.CacheLoads;
 import io.whatnot.compare.load.CacheMix;
 import io.whatnot.compare.load.CacheableLoad;
 import io.whatnot.compare.load.ElementLoads;
+import io.whatnot.compare.load.FloorEvents;
 import io.whatnot.compare.load.FloorLoad;
 import io.whatnot.compare.load.Load;
 import io.whatnot.compare.load.LockLoads;
@@ -98,7 +99,9 @@ public final class ClientMain {
     private Load prepare(Row row, String folder) throws Exception {
         int workers = row.workers;
         if (contender == Contender.FLOOR) {
-            return new FloorLoad(addresses.get(0), workers, connections);
+            return row == Row.EVENT
+                    ? FloorEvents.latency(addresses, connections)
+                    : new FloorLoad(addresses.get(0), workers, connections);
         }
         return switch (row) {
             case LOCKS_1, LOCKS_16, LOCKS_64, LOCKS_256, FIRST_LOCKS, WARM_UP ->

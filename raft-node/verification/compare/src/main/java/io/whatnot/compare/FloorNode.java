@@ -2,6 +2,7 @@ package io.whatnot.compare;
 
 import io.whatnot.compare.load.FloorLoad;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -14,13 +15,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node of the floor, which shows what this machine's sockets allow. It has one thread, and only passes bytes: the leader
- * sends the requests that have arrived to both followers, and answers each when one follower has acknowledged it.
+ * sends the requests that have arrived to both followers, and answers each when one follower has acknowledged it. A follower
+ * also sends a byte for each request to its watcher, if it has one.
  */
 public final class FloorNode {
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
+
+    private volatile @Nullable SocketChannel watcher;
 
     private FloorNode() {}
 
@@ -33,7 +38,7 @@ public final class FloorNode {
             }
             Files.createFile(Path.of(args[0]));
             if (followers.isEmpty()) {
-                new FloorNode().follow(accept(server));
+                new FloorNode().follow(server);
             } else {
                 new FloorNode().lead(server, followers);
             }
@@ -49,12 +54,34 @@ public final class FloorNode {
     }
 
     /** Acknowledges each request with one byte. */
-    private void follow(SocketChannel leader) throws IOException {
+    private void follow(ServerSocketChannel server) throws IOException {
+        SocketChannel leader = accept(server);
+        Thread.ofPlatform().daemon().start(() -> acceptWatchers(server));
         long bytes = 0;
         for (int read = leader.read(buffer.clear()); read > 0; read = leader.read(buffer.clear())) {
             long acknowledged = bytes / FloorLoad.REQUEST_BYTES;
             bytes += read;
-            FloorLoad.send(leader, buffer, (int) (bytes / FloorLoad.REQUEST_BYTES - acknowledged));
+            int requests = (int) (bytes / FloorLoad.REQUEST_BYTES - acknowledged);
+            SocketChannel to = watcher;
+            if (to != null) {
+                FloorLoad.send(to, buffer, requests);
+            }
+            FloorLoad.send(leader, buffer, requests);
+        }
+    }
+
+    /** Greets one watcher after the other with a byte, and waits until it leaves. */
+    private void acceptWatchers(ServerSocketChannel server) {
+        ByteBuffer own = ByteBuffer.allocate(1);
+        while (true) {
+            try (SocketChannel next = accept(server)) {
+                watcher = next;
+                FloorLoad.send(next, own, 1);
+                next.read(own.clear());
+                watcher = null;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 

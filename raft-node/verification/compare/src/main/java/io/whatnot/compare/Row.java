@@ -77,7 +77,7 @@ enum Row {
     PUTS_64("new elements of 128 bytes per second", 64, WHATNOT, ETCD, ZOOKEEPER, REDIS),
     PUTS_256("new elements of 128 bytes per second", 256, WHATNOT, ETCD, ZOOKEEPER, REDIS),
     READS("linearizable reads per second", 256, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS),
-    EVENT("µs until a watcher on a follower has an event, p50 (lower is better)", 1, WHATNOT, ETCD, ZOOKEEPER),
+    EVENT("µs until a watcher on a follower has an event, p50 (lower is better)", 1, WHATNOT, ETCD, ZOOKEEPER, FLOOR),
     DELIVERIES("deliveries to 1,000 watchers per second", 16, WHATNOT, ETCD, ZOOKEEPER),
     CACHE_HITS("hits per second in a cache with a million entries", 1, WHATNOT, CAFFEINE),
     ONE_CACHE("hits per second in a cache with 100,000 entries", 1, WHATNOT),

@@ -151,7 +151,7 @@ public final class Servers {
             launch(node, Processes.java("64m", FloorNode.class.getName(), arguments));
             awaitStart(() -> Files.exists(ready));
         }
-        return List.of(address(0, ports.get(0)));
+        return List.of(address(0, ports.get(0)), address(1, ports.get(1)));
     }
 
     private List<String> startEtcd(Path folder) throws IOException {

@@ -119,6 +119,7 @@ final class Targets {
                     new Cell(Row.FIRST_LOCKS, Contender.RELEASE),
                     1,
                     2),
+            of(Row.DELIVERIES, Contender.RELEASE, 0.95, 2),
             plain("the time of an event", Row.EVENT, 0.8, 0.5));
 
     private Targets() {}

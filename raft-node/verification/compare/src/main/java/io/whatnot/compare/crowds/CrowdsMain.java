@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -67,20 +68,8 @@ public final class CrowdsMain {
 
     private String measure(Crowd.Pattern pattern, int size)
             throws IOException, InterruptedException, ExecutionException {
-        Process crowd = new ProcessBuilder(
-                        ProcessHandle.current().info().command().orElseThrow(),
-                        "-Xmx5g",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Crowd.class.getName(),
-                        endpoints,
-                        pattern.name(),
-                        String.valueOf(size))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        Process crowd = startCrowd(
+                Crowd.class, List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), endpoints, pattern.name(), size);
         try (LeaseContext kept = bystander.lease("/kept").acquire();
                 BufferedReader lines = crowd.inputReader(StandardCharsets.UTF_8)) {
             Objects.requireNonNull(lines.readLine(), "the crowd has ended before its queues were full");
@@ -104,6 +93,19 @@ public final class CrowdsMain {
             crowd.destroyForcibly().waitFor();
             endOtherSessions();
         }
+    }
+
+    static Process startCrowd(Class<?> main, List<String> flags, String endpoints, String pattern, int size)
+            throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(ProcessHandle.current().info().command().orElseThrow());
+        command.addAll(flags);
+        command.addAll(List.of("-Xmx5g", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of(main.getName(), endpoints, pattern, String.valueOf(size)));
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
     }
 
     private long slowestLockUntil(CompletableFuture<Void> end) throws InterruptedException, ExecutionException {

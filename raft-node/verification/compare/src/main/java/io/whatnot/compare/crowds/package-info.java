@@ -1,4 +1,4 @@
-/** Measures what crowds of waiting requests cost a bystander: {@code scripts/compare --crowds}. */
+/** Measures what crowds of waiting requests, or of watches, cost a bystander: {@code scripts/compare --crowds}. */
 @NullMarked
 package io.whatnot.compare.crowds;
 

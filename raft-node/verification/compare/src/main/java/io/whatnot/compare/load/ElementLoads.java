@@ -18,7 +18,7 @@ public final class ElementLoads {
     private static final int WRITES_MAX = 12_000;
 
     private static final int WATCHED_WRITES_MAX = 2_000;
-    private static final long MILLIS_BETWEEN_EVENTS = 20;
+    static final long MILLIS_BETWEEN_EVENTS = 20;
 
     private record Delivery(AtomicInteger missing, CompletableFuture<Boolean> done) {}
 

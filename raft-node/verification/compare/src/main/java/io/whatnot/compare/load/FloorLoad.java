@@ -19,10 +19,15 @@ public final class FloorLoad implements Load {
     private final int workers;
 
     public FloorLoad(String address, int workers, Connections connections) throws IOException {
-        URI parsed = URI.create("//" + address);
-        this.leader = connections.add(SocketChannel.open(new InetSocketAddress(parsed.getHost(), parsed.getPort())));
+        this.leader = connect(address, connections);
         this.workers = workers;
-        leader.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    }
+
+    static SocketChannel connect(String address, Connections connections) throws IOException {
+        URI parsed = URI.create("//" + address);
+        return connections
+                .add(SocketChannel.open(new InetSocketAddress(parsed.getHost(), parsed.getPort())))
+                .setOption(StandardSocketOptions.TCP_NODELAY, true);
     }
 
     @Override
