@@ -66,7 +66,7 @@ public final class WatchCrowd {
         IO.readln(); // until it is killed
     }
 
-    private Work prepare(Pattern pattern, int size) {
+    private Work prepare(Pattern pattern, int size) throws InterruptedException {
         return switch (pattern) {
             case FAN_OUT -> puts(watches(10, size, 2_000), 2_000, Value.of("x"));
             case LARGE_VALUES -> puts(watches(size, size, 10), 10, LARGE);
@@ -83,7 +83,7 @@ public final class WatchCrowd {
         };
     }
 
-    private void fill(int count, int inTransaction, Value value) {
+    private void fill(int count, int inTransaction, Value value) throws InterruptedException {
         for (List<Integer> some : IntStream.range(0, count)
                 .boxed()
                 .gather(Gatherers.windowFixed(inTransaction))
@@ -106,7 +106,7 @@ public final class WatchCrowd {
     }
 
     /** Returns a latch that opens when each watch has got so many revisions. A gap ends the process. */
-    private CountDownLatch watches(int clients, int watches, int revisions) {
+    private CountDownLatch watches(int clients, int watches, int revisions) throws InterruptedException {
         shop.put("/items", Value.NONE);
         List<WatchRequest> requests = clients(clients);
         CountDownLatch done = new CountDownLatch(watches);
@@ -135,7 +135,7 @@ public final class WatchCrowd {
         };
     }
 
-    private Work states(int clients, int atOnce) {
+    private Work states(int clients, int atOnce) throws InterruptedException {
         fill(3_000, 100, Value.of("x".repeat(1_000)));
         List<WatchRequest> requests = clients(clients);
         load(requests.subList(0, Math.min(clients, 50))); // lets Java compile the client's code

@@ -27,7 +27,7 @@ public final class WatchCrowdsMain {
     private final Namespace bystander;
     private final BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
 
-    private WatchCrowdsMain(String endpoints) {
+    private WatchCrowdsMain(String endpoints) throws InterruptedException {
         this.endpoints = endpoints;
         this.bystander = NamespaceManager.connect(endpoints).namespace("bystander");
         bystander.put("/beat", Value.NONE);

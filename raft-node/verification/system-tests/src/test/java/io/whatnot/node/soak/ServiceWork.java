@@ -66,9 +66,9 @@ final class ServiceWork {
         orders.addListener((contents, changes) -> {});
         workers.every(500, "watch", round -> {
             try (WatchSubscription own =
-                            shop.watch("/locks/" + name + "/" + round).start((at, events) -> {});
+                            shop.watch("/locks/" + name + "/" + round).startInBackground((at, events) -> {});
                     WatchSubscription all =
-                            shop.watch("/instances").recursive().initialState().start((at, events) -> {})) {
+                            shop.watch("/instances").recursive().initialState().startInBackground((at, events) -> {})) {
                 own.started().get();
                 all.started().get();
             }

@@ -166,7 +166,7 @@ public final class FinalChecks {
                             .watch("/")
                             .recursive()
                             .initialState()
-                            .start(first(state))) {
+                            .startInBackground(first(state))) {
                 watch.started().get(20, TimeUnit.SECONDS);
                 states.add(state.get(20, TimeUnit.SECONDS));
             } catch (ExecutionException | TimeoutException e) {

@@ -61,7 +61,7 @@ final class OpenObjects implements AutoCloseable {
         objects.add(new Watch(
                 "watch",
                 listener ->
-                        namespace.watch(beaconFolder).recursive().initialState().start(listener)));
+                        namespace.watch(beaconFolder).recursive().initialState().startInBackground(listener)));
         EventMultiplexer multiplexer = namespace.watch(beaconFolder).recursive().multiplex();
         for (EventMultiplexer.WhenFull whenFull :
                 List.of(EventMultiplexer.WhenFull.DROP_OLDEST, EventMultiplexer.WhenFull.KEEP_NEWEST)) {

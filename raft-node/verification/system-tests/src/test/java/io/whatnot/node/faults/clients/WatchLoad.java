@@ -34,7 +34,7 @@ final class WatchLoad implements Load {
         this.id = client.history().begin("watch");
         this.mirror = new Mirror(client.history(), id);
         this.subscription =
-                namespace.watch(RegisterLoad.ROOT).recursive().initialState().start(mirror.listener());
+                namespace.watch(RegisterLoad.ROOT).recursive().initialState().startInBackground(mirror.listener());
     }
 
     @Override
@@ -48,7 +48,7 @@ final class WatchLoad implements Load {
             Revision from = new Revision(Math.max(mirror.seen(), position));
             client.history().note('w', id, "resumed " + from + " at position " + position);
             subscription =
-                    namespace.watch(RegisterLoad.ROOT).recursive().after(from).start(next);
+                    namespace.watch(RegisterLoad.ROOT).recursive().after(from).startInBackground(next);
         }
     }
 
