@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 public interface WatchSubscription extends AutoCloseable {
     /**
      * Completes when the watch is in place, and the listener has got the initial state if it asked for one. Fails with UNAVAILABLE if
-     * nothing arrives within the request time-out; the client still keeps trying until you close the watch.
+     * no node serves the watch within the request time-out; the client still keeps trying until you close the watch.
      */
     CompletableFuture<Revision> started();
 

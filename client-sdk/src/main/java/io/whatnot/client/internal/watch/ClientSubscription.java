@@ -265,6 +265,9 @@ final class ClientSubscription {
 
     /** The node has sent everything up to the revision, except to the watches with the given ids. */
     void progress(long revision, Set<Long> behind) {
+        if (phase == Phase.SERVED && position instanceof NeedsState) {
+            sink.onLoading(); // it may wait for its turn
+        }
         if (phase == Phase.SERVED
                 && attempt != null
                 && !behind.contains(attempt.id)

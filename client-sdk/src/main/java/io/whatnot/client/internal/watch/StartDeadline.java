@@ -32,7 +32,7 @@ final class StartDeadline {
         checkAfter(context.requestMillis());
     }
 
-    /** A part of the state has arrived. */
+    /** A node is sending the state. */
     void loading() {
         isLoading = true;
     }

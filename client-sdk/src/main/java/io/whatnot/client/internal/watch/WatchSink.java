@@ -10,7 +10,7 @@ interface WatchSink {
     /** A node has accepted the watch, so it misses no later change. Called again for each new node. */
     default void onAccepted() {}
 
-    /** A part of the state has arrived, and more will follow. */
+    /** A node is sending the state. */
     default void onLoading() {}
 
     /** The state: first if the watch asked for it, and again after events were lost. */

@@ -30,6 +30,7 @@ final class InitialState {
 
     private final long begunNanos;
     private long sentNanos;
+    private long sentBytes;
 
     /** The state of the locks that are left; null after the last. */
     private @Nullable State ofLocks;
@@ -73,6 +74,16 @@ final class InitialState {
         return sentNanos;
     }
 
+    /** Records that the delay until now was not the client's. */
+    void waitedUntil(long nowNanos) {
+        sentNanos = nowNanos;
+    }
+
+    /** Whether it has turned out to need more than one full part. */
+    boolean isLarge() {
+        return sentBytes >= PART_BYTES;
+    }
+
     /** Sends one part, or lets the connection wait for the window. Returns true after the last part. */
     boolean sendPart(Watch watch, SendWindow window, Budget budget, long nowNanos) {
         V1.State.Builder part = V1.State.newBuilder().setWatch(watch.id).setRevision(watch.cursor);
@@ -86,7 +97,7 @@ final class InitialState {
             if (item == null) {
                 continue;
             }
-            weight += FrameSink.MESSAGE_BYTES + item.getSerializedSize();
+            weight += weightOf(item);
             if (weight > room) {
                 next = item;
                 window.await(watch.connection, PART_BYTES);
@@ -106,8 +117,13 @@ final class InitialState {
                     V1.WatchReply.newBuilder().setState(part.setLast(isLast)).build());
             budget.spend(weight / Budget.BYTES_IN_A_STEP);
             sentNanos = nowNanos;
+            sentBytes += next == null ? weight : weight - weightOf(next);
         }
         return isLast;
+    }
+
+    private static int weightOf(MessageLite item) {
+        return FrameSink.MESSAGE_BYTES + item.getSerializedSize();
     }
 
     private boolean hasMore() {

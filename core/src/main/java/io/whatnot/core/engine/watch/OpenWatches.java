@@ -17,6 +17,7 @@ final class OpenWatches {
     final Set<WatchConnection> connections = new LinkedHashSet<>();
     final WatchIndex live = new WatchIndex();
     final Rota rota = new Rota();
+    final StateQueue states = new StateQueue(watch -> leaveBehind(watch, watch.cursor));
 
     /** All events up to this revision are in the histories, and have been sent to the live watches. */
     long dispatched;
@@ -80,6 +81,20 @@ final class OpenWatches {
     /** Switches the live watches of a namespace to the history, which ends those that have missed events. */
     void leaveAllBehind(String namespace) {
         live.all(namespace).forEach(watch -> leaveBehind(watch, dispatched));
+    }
+
+    /** Lets a watch wait for its turn to get the rest of its initial state. */
+    void queueForState(Watch watch) {
+        takeOut(watch);
+        watch.phase = Watch.Phase.QUEUED;
+        states.add(watch);
+    }
+
+    void dropState(Watch watch) {
+        if (watch.initial != null) {
+            watch.initial = null;
+            states.remove(watch);
+        }
     }
 
     void addCredit(Watch watch, long more) {
@@ -151,7 +166,7 @@ final class OpenWatches {
 
     void forget(Watch watch) {
         takeOut(watch);
-        watch.initial = null;
+        dropState(watch);
         watch.phase = Watch.Phase.ENDED;
         watch.connection.behind.remove(watch);
         if (watch.connection.watches.remove(watch.id, watch)) {

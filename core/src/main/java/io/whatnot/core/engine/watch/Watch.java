@@ -20,6 +20,8 @@ final class Watch {
         BEHIND,
         /** It is behind, and has no credit. */
         PARKED,
+        /** It has got the beginning of its initial state, and waits in the {@link StateQueue}. */
+        QUEUED,
         /** Events are sent as entries are applied. */
         LIVE,
         ENDED

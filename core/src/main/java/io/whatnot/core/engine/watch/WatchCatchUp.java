@@ -152,10 +152,15 @@ final class WatchCatchUp {
         while (!lane.loading.isEmpty() && hasRoom(lane.connection)) {
             Watch watch = lane.loading.getFirst();
             InitialState state = Objects.requireNonNull(watch.initial);
+            boolean wasLarge = state.isLarge();
             if (state.sendPart(watch, window, budget, scheduler.nanoTime())) {
-                watch.initial = null;
+                watches.dropState(watch);
             }
-            watches.leaveBehind(watch, watch.cursor); // to the end of the line, or to the history
+            if (watch.initial != null && state.isLarge() && !wasLarge) {
+                watches.queueForState(watch);
+            } else {
+                watches.leaveBehind(watch, watch.cursor); // to the end of the lane, or to the history
+            }
             if (budget.isSpent()) {
                 return;
             }
@@ -169,6 +174,9 @@ final class WatchCatchUp {
             return;
         }
         long now = scheduler.nanoTime();
+        if (watch.phase == Watch.Phase.QUEUED) {
+            state.waitedUntil(now);
+        }
         long idleSeconds = TimeUnit.NANOSECONDS.toSeconds(now - state.sentNanos());
         long seconds = TimeUnit.NANOSECONDS.toSeconds(now - state.begunNanos());
         boolean isOld = watch.cursor < histories.floor(watch.namespace());

@@ -297,6 +297,7 @@ public final class WatchHub {
         scheduleProgress();
         tellAll();
         checkBehind();
+        watches.states.tick();
         State state = machine.state();
         for (WatchConnection connection : watches.connections) {
             StreamFailure expiry = Greeting.expiry(connection.peer, scheduler, state);

@@ -148,6 +148,30 @@ final class WatchCrowdTest {
     }
 
     @Test
+    void largeStatesWaitForTheirTurnButNotForClientsThatStall() {
+        for (int i = 0; i < 10; i++) {
+            node.put("/config/" + i, LARGE);
+        }
+        crowd(
+                1,
+                StateQueue.PLACES,
+                WatchClient.watching("/config").setInitialState(true).setCredit(200_000));
+        node.settle();
+        WatchClient large = crowd(1, 1, WatchClient.watching("/config").setInitialState(true))
+                .getFirst();
+        WatchClient small = crowd(1, 1, WatchClient.watching("/config/1").setInitialState(true))
+                .getFirst();
+        node.settle();
+        assertThat(small.isStateWhole(0)).isTrue();
+        assertThat(large.isStateWhole(0)).isFalse();
+
+        node.scheduler.pass(500);
+        node.settle();
+
+        assertThat(large.isStateWhole(0)).isTrue();
+    }
+
+    @Test
     void manyClientsOfLargeValuesWaitAndAreNotCutOff() {
         List<WatchClient> crowd = crowd(1_000, 1, WatchClient.watching("/values"));
         node.put("/values", "");
