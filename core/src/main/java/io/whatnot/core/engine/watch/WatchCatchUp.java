@@ -60,7 +60,8 @@ final class WatchCatchUp {
     private void serve(Lane lane, Budget budget) {
         WatchConnection connection = lane.connection;
         try {
-            if (hasRoom(connection)) {
+            if (!lane.isEmpty() && hasRoom(connection)) {
+                connection.lanes.putLast(lane.namespace, lane);
                 sendHistory(lane, budget);
                 sendStates(lane, budget);
             }

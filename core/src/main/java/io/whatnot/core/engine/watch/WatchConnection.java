@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -23,8 +24,8 @@ final class WatchConnection {
     /** The watches that are not live. */
     final Set<Watch> behind = new LinkedHashSet<>();
 
-    /** By namespace. */
-    final Map<String, Lane> lanes = new LinkedHashMap<>();
+    /** By namespace, the one that was served longest ago first. */
+    final SequencedMap<String, Lane> lanes = new LinkedHashMap<>();
 
     /** The member endpoints last sent to the client. */
     List<String> toldMembers = List.of();
