@@ -11,8 +11,8 @@ public interface EventMultiplexer extends AutoCloseable {
         /** Drops the oldest events. {@link Subscriber#dropped} gets their number; without that method, a gap precedes the next events. */
         DROP_OLDEST,
         /**
-         * Keeps only the newest change of each element in the queue, from the beginning, and only the newest event of its locks
-         * and claims. If the queue is still full, the subscriber gets the whole state again: {@link WatchListener#resynced}.
+         * Keeps only the newest change of each element in the queue, from the beginning. A lease that begins and ends in the queue
+         * has no events. If the queue is still full, the subscriber gets the whole state again: {@link WatchListener#resynced}.
          */
         KEEP_NEWEST,
         /** Ends the subscription with RESOURCE_EXHAUSTED: {@link WatchListener#ended}. */

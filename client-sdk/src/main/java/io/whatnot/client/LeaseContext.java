@@ -96,7 +96,8 @@ public interface LeaseContext extends AutoCloseable {
      *
      * <p>It usually sends the release and returns without waiting for the answer. You can still treat the lease as released: this
      * client's later requests take effect after the release, and no client's request is refused because of this lease. Another client's
-     * listing of locks can show it for a moment. If that matters, wait for {@link #releaseAsync} instead.
+     * listing of locks can show it for a moment. A release that takes more than a second can also cause refusals. If that matters,
+     * wait for {@link #releaseAsync} instead.
      *
      * <p>Some leases wait for the answer, such as a claim, a lease from {@code tryAcquire}, or one that has blocked another request.
      * That wait is not longer than the lease can last, and an interrupted thread skips it.

@@ -59,10 +59,11 @@ public interface WatchRequest extends Flow.Publisher<WatchEvent> {
     WatchSubscription startInBackground(WatchListener listener);
 
     /**
-     * Starts a watch for a reactive subscriber, and returns at once. The subscriber gets {@code onSubscribe} when the watch is in place.
+     * Starts a watch for a reactive subscriber, and returns at once. The subscriber gets {@code onSubscribe} when the watch is in place,
+     * or has failed to start.
      * Events that it has not requested wait in the client, up to 1 MiB, and after that in the node's history.
      *
-     * <p>With {@link #initialState}, each element arrives as an ADDED event. Lost events are reported as {@link Change#GAP}, and a watch
+     * <p>With {@link #initialState}, the locks come first, and then each element as an ADDED event. Lost events are reported as {@link Change#GAP}, and a watch
      * with the initial state then gets the state again. The subscriber gets {@code onError} if the watch can't start or has ended, and
      * {@code onComplete} when the client is closed. Both follow the events that still wait.
      */

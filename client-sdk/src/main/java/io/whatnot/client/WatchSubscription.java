@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 /** A running watch. */
 public interface WatchSubscription extends AutoCloseable {
     /**
-     * Completes when the watch is in place, and the listener has got the initial state if it asked for one. Fails with UNAVAILABLE if
+     * Completes when the watch is in place, and the listener has got the initial state with its locks if it asked for one. Fails with UNAVAILABLE if
      * no node serves the watch within the request time-out; the client still keeps trying until you close the watch.
      */
     CompletableFuture<Revision> started();

@@ -67,6 +67,18 @@ final class AsyncReleaseTest extends CachingClients {
     }
 
     @Test
+    void aWatchOfTheSameClientBeginsAfterTheRelease() {
+        closed("/a");
+
+        ns.watch("/a").initialState().startInBackground((_, _) -> {});
+        assertThat(node.watches()).isEmpty();
+        deliverReleases();
+
+        assertThat(node.watch().start().getMinRevision())
+                .isEqualTo(cluster.state().revision());
+    }
+
+    @Test
     void soDoesUnlock() {
         Lock lock = ns.lock("/a");
         lock.lock();

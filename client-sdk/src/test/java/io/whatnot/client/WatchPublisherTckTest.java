@@ -44,7 +44,7 @@ final class WatchPublisherTckTest {
             Namespace namespace = client.namespace("n" + namespaces.incrementAndGet());
             Revision before = writeAndDrop(namespace, Math.min(count, EVENTS_MAX));
             WatchRequest watch = namespace.watch("/a").changes(Change.EDITED).after(before);
-            return subscriber -> watch.subscribe(subscriber == null ? null : new CompletingAtTheDrop(subscriber));
+            return subscriber -> watch.subscribe(subscriber == null ? subscriber : new CompletingAtTheDrop(subscriber));
         }
 
         @Override

@@ -18,6 +18,8 @@ final class WatchPublisherTest implements Flow.Subscriber<WatchEvent> {
     private final NamespaceManager client = cluster.client();
     private final WatchRequest request = client.namespace("shop").watch("/a").recursive();
     private final List<String> signals = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // null until the watch is in place
     private Flow.Subscription subscription;
 
     @Override

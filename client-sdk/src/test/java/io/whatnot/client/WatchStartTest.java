@@ -81,6 +81,16 @@ final class WatchStartTest {
     }
 
     @Test
+    void aTimeOutNamesTheLastError() {
+        node.cannotBeReached();
+        WatchSubscription watch = request.startInBackground(listener);
+
+        cluster.clock.passMillis(5_100);
+
+        assertThatThrownBy(watch.started()::join).hasMessageContaining("nobody is there");
+    }
+
+    @Test
     void aStateThatKeepsArrivingMayTakeLongerThanARequest() {
         WatchSubscription watch = request.initialState().startInBackground(listener);
         for (int part = 0; part < 10; part++) {

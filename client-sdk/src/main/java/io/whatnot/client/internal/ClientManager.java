@@ -138,7 +138,13 @@ public final class ClientManager implements NamespaceManager {
         this.keeper = leases.sessions();
         this.requests = new Requests(keeper, leases.cache().uses(), view);
         this.watches = new WatchStream(
-                context, wire, view, listeners, Runtime.getRuntime().maxMemory() / 32, requests::newestSeen);
+                context,
+                wire,
+                view,
+                listeners,
+                Runtime.getRuntime().maxMemory() / 32,
+                requests::newestSeen,
+                requests::afterOwnReleases);
         this.caches = new CacheClient(leases, requests, view);
         this.onNamespace = onNamespace;
         this.ownNamespaces = ownNamespaces;

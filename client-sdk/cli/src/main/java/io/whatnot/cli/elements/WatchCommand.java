@@ -37,7 +37,9 @@ public final class WatchCommand extends ConnectedCommand {
             description = "Also watch everything below it.")
     private boolean recursive;
 
-    @Option(names = "--state", description = "First print the current elements.")
+    @Option(
+            names = "--state",
+            description = "First print the current elements, and an event for each lock that is held.")
     private boolean state;
 
     @Option(
@@ -94,7 +96,7 @@ public final class WatchCommand extends ConnectedCommand {
         if (!time) {
             return null;
         }
-        return after.isPresent() ? EventTimes.ofAllEvents(namespace, path) : EventTimes.ofNewEvents();
+        return after.isPresent() || state ? EventTimes.ofAllEvents(namespace, path) : EventTimes.ofNewEvents();
     }
 
     /** The SDK's watch waits for new credentials for ever. This command's password will not change, so it ends. */

@@ -96,6 +96,25 @@ public final class Requests {
         return waiter.result;
     }
 
+    /**
+     * Runs a task under the lock when {@link #newestSeen} includes the releases that are on their way, or the cluster can't be asked.
+     * Requires the lock.
+     */
+    public void afterOwnReleases(Runnable task) {
+        ClientSession session = keeper.current();
+        if (session == null || session.releases.allSoFar().getAsBoolean()) {
+            task.run();
+        } else {
+            var _ = read(new Query.Settings(), Consistency.LINEARIZABLE, Result.Settings.class)
+                    .whenComplete((answer, _) -> context.lock().run(() -> {
+                        seen = answer == null
+                                ? seen
+                                : Math.max(seen, answer.revision().value());
+                        task.run();
+                    }));
+        }
+    }
+
     /** These answers are the same before and after a release, so the releases of other threads need not delay them. */
     private static boolean readsElements(Query query) {
         return query instanceof Query.Get || query instanceof Query.Closest || query instanceof Query.List;

@@ -140,6 +140,7 @@ final class ClientSubscription {
                 : new Outage(outage.sinceNanos, outage.failures + 1, reason);
         if (phase != Phase.OVER) {
             detach(Phase.WAITING);
+            sink.onLeft(reason);
         }
         return outage.failures;
     }
@@ -265,14 +266,14 @@ final class ClientSubscription {
 
     /** The node has sent everything up to the revision, except to the watches with the given ids. */
     void progress(long revision, Set<Long> behind) {
-        if (phase == Phase.SERVED && position instanceof NeedsState) {
-            sink.onLoading(); // it may wait for its turn
+        if (phase != Phase.SERVED || attempt == null) {
+            return;
         }
-        if (phase == Phase.SERVED
-                && attempt != null
-                && !behind.contains(attempt.id)
-                && position instanceof After after
-                && revision > after.revision()) {
+        if (behind.contains(attempt.id)) {
+            if (position instanceof NeedsState) {
+                sink.onLoading(); // it may wait for its turn
+            }
+        } else if (position instanceof After after && revision > after.revision()) {
             advance(revision);
             sink.onProgress(new Revision(revision));
         }

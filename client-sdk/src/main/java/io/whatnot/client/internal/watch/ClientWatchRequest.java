@@ -43,6 +43,7 @@ public final class ClientWatchRequest implements WatchRequest {
     public WatchRequest changes(Change... changes) {
         V1.StartWatch.Builder next = spec.toBuilder().clearChanges();
         Stream.of(changes)
+                .map(change -> Objects.requireNonNull(change, "changes must not contain null"))
                 .filter(change -> change != Change.GAP)
                 .distinct()
                 .map(EventCodec::encode)

@@ -80,6 +80,11 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
     }
 
     @Override
+    public void onLeft(String reason) {
+        deadline.failed(reason);
+    }
+
+    @Override
     public void onState(WatchState state) {
         Revision at = state.at();
         if (hasPosition) {

@@ -37,7 +37,8 @@ final class PublishedWatch implements WatchSink, Flow.Subscription {
     private final V1.StartWatch spec;
     private final ClientSubscription watch;
     private final Mailbox mailbox;
-    private final CompletableFuture<Void> deadline = new CompletableFuture<>();
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final StartDeadline deadline;
     private final Queue<Item> items = new ConcurrentLinkedQueue<>();
     private final AtomicLong demand = new AtomicLong();
 
@@ -67,8 +68,8 @@ final class PublishedWatch implements WatchSink, Flow.Subscription {
                 watches.context.lock(),
                 watches.listeners,
                 Revision.NONE);
-        new StartDeadline(watches, description, deadline);
-        deadline.exceptionally(late -> {
+        this.deadline = new StartDeadline(watches, description, started);
+        started.exceptionally(late -> {
             watches.context.lock().run(() -> failUnlessSubscribed(late));
             return null;
         });
@@ -78,7 +79,7 @@ final class PublishedWatch implements WatchSink, Flow.Subscription {
     private void subscribe() {
         if (!isSubscribed) {
             isSubscribed = true;
-            deadline.complete(null);
+            started.complete(null);
             add(new Task(() -> signal(to -> to.onSubscribe(this))));
         }
     }
@@ -103,14 +104,19 @@ final class PublishedWatch implements WatchSink, Flow.Subscription {
     }
 
     @Override
+    public void onLeft(String reason) {
+        deadline.failed(reason);
+    }
+
+    @Override
     public void onState(WatchState state) {
         List<WatchEvent> gap = hasPosition ? Gaps.before(List.of(), spec, state.at()) : List.of();
         List<ElementView> elements = spec.getInitialState() ? state.elements() : List.of();
         onEvents(state.at(), gap);
-        add(new Events(IntStream.range(0, elements.size())
-                .mapToObj(index -> added(elements.get(index), index, state.at()))
-                .iterator()));
         onEvents(state.at(), state.locks());
+        add(new Events(IntStream.range(0, elements.size())
+                .mapToObj(index -> added(elements.get(index), state.locks().size() + index, state.at()))
+                .iterator()));
     }
 
     private WatchEvent added(ElementView element, int index, Revision at) {

@@ -98,6 +98,7 @@ final class QueuedSubscription implements WatchSink {
         }
         progress = null;
         if (events.add(at, all)) {
+            progress = events.isEmpty() ? at : null; // its events have cancelled the queued ones
             reached(at);
         } else if (events.whenFull == WhenFull.END) {
             onEnded(new WhatnotException(

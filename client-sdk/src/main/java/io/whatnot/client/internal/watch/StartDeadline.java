@@ -21,6 +21,7 @@ final class StartDeadline {
     private final CompletableFuture<?> started;
     private final long begunNanos;
     private volatile boolean isLoading;
+    private volatile String lastFailure = "";
 
     /** Completes {@code started} exceptionally if that takes too long. Requires the client's lock. */
     StartDeadline(WatchStream watches, String description, CompletableFuture<?> started) {
@@ -35,6 +36,10 @@ final class StartDeadline {
     /** A node is sending the state. */
     void loading() {
         isLoading = true;
+    }
+
+    void failed(String reason) {
+        lastFailure = reason;
     }
 
     private void checkAfter(long millis) {
@@ -64,6 +69,7 @@ final class StartDeadline {
         String waitsFor = context.start().waitsFor();
         return waitsFor.isEmpty()
                 ? "the client has tried " + String.join(", ", endpoints)
+                        + (lastFailure.isEmpty() ? "" : ". Last error: " + lastFailure)
                 : "this instance has no cluster: " + waitsFor;
     }
 }

@@ -13,6 +13,9 @@ interface WatchSink {
     /** A node is sending the state. */
     default void onLoading() {}
 
+    /** The watch has left a node, and looks for another. */
+    default void onLeft(String reason) {}
+
     /** The state: first if the watch asked for it, and again after events were lost. */
     void onState(WatchState state);
 

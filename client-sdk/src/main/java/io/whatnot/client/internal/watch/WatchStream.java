@@ -49,6 +49,7 @@ public final class WatchStream {
     private final Logger log;
     private final Wire wire;
     private final LongSupplier newestSeen;
+    private final Executor afterOwnReleases;
     private final RestartableTimer sweeper;
 
     private final Set<ClientSubscription> watches = new LinkedHashSet<>();
@@ -66,6 +67,7 @@ public final class WatchStream {
      *
      * @param backlogBytesMax how many bytes of events may wait for all listeners together
      * @param newestSeen the newest revision that the client has seen or made
+     * @param afterOwnReleases runs a task under the lock, once that revision includes the releases of the leases that were closed so far
      */
     public WatchStream(
             ClientContext context,
@@ -73,7 +75,8 @@ public final class WatchStream {
             ClusterView view,
             Executor listeners,
             long backlogBytesMax,
-            LongSupplier newestSeen) {
+            LongSupplier newestSeen,
+            Executor afterOwnReleases) {
         this.context = context;
         this.log = context.logger(WatchStream.class);
         this.wire = wire;
@@ -81,6 +84,7 @@ public final class WatchStream {
         this.listeners = listeners;
         this.backlog = new Backlog(backlogBytesMax, watches::size);
         this.newestSeen = newestSeen;
+        this.afterOwnReleases = afterOwnReleases;
         this.sweeper = context.timer(this::sweep);
         view.onNewCluster(this::newCluster);
     }
@@ -92,7 +96,7 @@ public final class WatchStream {
         }
         sweeper.startIfStopped(SWEEP_MILLIS);
         watches.add(watch);
-        place(watch);
+        afterOwnReleases.execute(() -> place(watch));
     }
 
     void stop(ClientSubscription watch) {

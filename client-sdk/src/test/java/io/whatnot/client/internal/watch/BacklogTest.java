@@ -24,7 +24,13 @@ final class BacklogTest {
             new ClientContext(cluster.options(), cluster.clock, Runnable::run, new Random(1));
     private final List<Runnable> listenerSteps = new ArrayList<>();
     private final WatchStream stream = new WatchStream(
-            context, cluster, new ClusterView(context, 0), listenerSteps::add, 10 * EVENT_BYTES, () -> 0);
+            context,
+            cluster,
+            new ClusterView(context, 0),
+            listenerSteps::add,
+            10 * EVENT_BYTES,
+            () -> 0,
+            Runnable::run);
     private final List<Long> revisions = new ArrayList<>();
 
     private FakeWatch start() {

@@ -79,8 +79,8 @@ final class ClientSubscriptionTest {
     private final FakeCluster cluster = new FakeCluster("a:1");
     private final ClientContext context =
             new ClientContext(cluster.options(), cluster.clock, Runnable::run, new Random(1));
-    private final WatchStream stream =
-            new WatchStream(context, cluster, new ClusterView(context, 0), Runnable::run, Long.MAX_VALUE, () -> 0);
+    private final WatchStream stream = new WatchStream(
+            context, cluster, new ClusterView(context, 0), Runnable::run, Long.MAX_VALUE, () -> 0, Runnable::run);
     private final List<String> passedOn = new ArrayList<>();
 
     @Test

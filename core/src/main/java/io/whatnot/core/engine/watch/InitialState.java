@@ -14,7 +14,7 @@ import io.whatnot.core.state.State;
 import io.whatnot.core.state.lock.HeldTargets;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.rules.Trees;
-import io.whatnot.core.state.rules.Views;
+import io.whatnot.core.state.session.Sessions;
 import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.state.tree.Elements;
 import java.util.Collections;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the locks and elements that a watch covers, as of one revision, in parts. It copies nothing, but iterates over the immutable
- * state. So any number of watches share one state, and keep only those parts of it alive that they have yet to send.
+ * state. So any number of watches share one state. A watch keeps only its own subtree alive, and the locks until it has sent them.
  */
 final class InitialState {
     private static final int PART_BYTES = 128 << 10;
@@ -32,8 +32,8 @@ final class InitialState {
     private long sentNanos;
     private long sentBytes;
 
-    /** The state of the locks that are left; null after the last. */
-    private @Nullable State ofLocks;
+    /** The holders of the locks that are left; null after the last. */
+    private @Nullable Sessions sessions;
 
     private Iterator<HeldTargets.Held> locks = Collections.emptyIterator();
     private int lockIndex;
@@ -55,8 +55,9 @@ final class InitialState {
             return;
         }
         if (selection.changes().contains(Change.LOCKED) || selection.changes().contains(Change.CLAIMED)) {
-            ofLocks = state;
+            sessions = state.sessions();
             locks = new HeldTargets(state.locks(), namespace, path, selection.recursive());
+            dropLocksIfSent();
         }
         Element itself = Trees.get(state, namespace, path);
         own = itself == null ? null : new Elements.Placed(path, itself);
@@ -126,18 +127,27 @@ final class InitialState {
         return FrameSink.MESSAGE_BYTES + item.getSerializedSize();
     }
 
-    private boolean hasMore() {
-        if (ofLocks != null && !locks.hasNext()) {
-            ofLocks = null;
+    /** Whether it still keeps the locks and sessions of all namespaces alive. */
+    boolean hasLocksLeft() {
+        return sessions != null;
+    }
+
+    private void dropLocksIfSent() {
+        if (!locks.hasNext()) {
+            sessions = null;
             locks = Collections.emptyIterator();
         }
-        return next != null || ofLocks != null || own != null || below.hasNext();
+    }
+
+    private boolean hasMore() {
+        return next != null || sessions != null || own != null || below.hasNext();
     }
 
     /** Returns the message for the next lock or element; null if the watch does not see it. */
     private @Nullable MessageLite take(Watch watch) {
-        if (ofLocks != null) {
-            WatchEvent event = eventOf(locks.next(), ofLocks);
+        if (sessions != null) {
+            WatchEvent event = eventOf(locks.next(), sessions, watch.cursor);
+            dropLocksIfSent();
             if (!watch.selection.matches(event)) {
                 return null;
             }
@@ -152,16 +162,16 @@ final class InitialState {
     }
 
     /** Repeats the event of the grant, at the revision of the state. */
-    private WatchEvent eventOf(HeldTargets.Held held, State state) {
+    private WatchEvent eventOf(HeldTargets.Held held, Sessions holders, long revision) {
         Lease lease = held.lease();
         return new WatchEvent(
                 lease.namespace(),
-                new Revision(state.revision()),
+                new Revision(revision),
                 lockIndex,
                 held.target().path(),
                 lease.isClaim() ? Change.CLAIMED : Change.LOCKED,
                 Cause.REQUEST,
-                Views.actor(state, lease.id().session()),
+                holders.require(lease.id().session()).actor(),
                 lease.sinceMillis(),
                 null,
                 null,

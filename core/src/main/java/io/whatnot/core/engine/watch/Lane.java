@@ -1,20 +1,27 @@
 package io.whatnot.core.engine.watch;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of one connection in one namespace that are behind and have credit. Lanes take turns; see {@link Rota}.
  *
  * <p>A lane reads the history in passes, as an elevator serves floors. A pass begins at the cursor of one watch, and takes the others
  * along when it reaches theirs. So each revision is read once for all of them. A watch that arrives behind the pass waits for the next.
+ *
+ * <p>Each namespace also has a shared lane for new watches of all connections. When many clients resume at once, it reads the history
+ * once for them. A watch that has too many events there, or no room, moves to its connection's lane.
  */
 final class Lane {
-    final WatchConnection connection;
+    /** Null in a shared lane. */
+    final @Nullable WatchConnection connection;
+
     final String namespace;
 
     /** The watches that still need their initial state, in the order of their turns. */
@@ -29,7 +36,10 @@ final class Lane {
     /** The watches that wait for a pass, by their cursors. */
     private final NavigableMap<Long, Set<Watch>> waiting = new TreeMap<>();
 
-    Lane(WatchConnection connection, String namespace) {
+    /** The steps that a shared lane may still spend on sending. Reading earns them. */
+    long earned = Budget.TURN;
+
+    Lane(@Nullable WatchConnection connection, String namespace) {
         this.connection = connection;
         this.namespace = namespace;
     }
@@ -58,7 +68,18 @@ final class Lane {
     }
 
     boolean isEmpty() {
-        return loading.isEmpty() && reading.isEmpty() && waiting.isEmpty();
+        return loading.isEmpty() && !needsHistory();
+    }
+
+    boolean needsHistory() {
+        return !reading.isEmpty() || !waiting.isEmpty();
+    }
+
+    List<Watch> watches() {
+        List<Watch> all = reading.all(namespace);
+        all.addAll(loading);
+        waiting.values().forEach(all::addAll);
+        return all;
     }
 
     /** Begins a pass if none is under way. Returns false if no watch needs one. */

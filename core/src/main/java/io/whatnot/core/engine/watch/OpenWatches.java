@@ -7,16 +7,20 @@ import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.access.Access;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /** The connections and watches of a node, and the changes of their phases. Used by the hub's thread. */
 final class OpenWatches {
     final Set<WatchConnection> connections = new LinkedHashSet<>();
     final WatchIndex live = new WatchIndex();
     final Rota rota = new Rota();
+    final Map<String, Lane> sharedLanes = new HashMap<>();
     final StateQueue states = new StateQueue(watch -> leaveBehind(watch, watch.cursor));
 
     /** All events up to this revision are in the histories, and have been sent to the live watches. */
@@ -65,14 +69,33 @@ final class OpenWatches {
 
     /** Lets a watch continue with its initial state, or else from the history, after the given revision or its own cursor. */
     void leaveBehind(Watch watch, long revision) {
+        enter(watch, revision, watch.connection::laneOf);
+    }
+
+    /** Lets a new watch, which needs no state, continue after its cursor. */
+    void follow(Watch watch) {
+        if (watch.cursor >= dispatched) {
+            goLive(watch);
+        } else if (watch.connection.isReading(watch.namespace())) {
+            leaveBehind(watch, watch.cursor);
+        } else {
+            enter(
+                    watch,
+                    watch.cursor,
+                    namespace -> sharedLanes.computeIfAbsent(namespace, _ -> new Lane(null, namespace)));
+        }
+    }
+
+    private void enter(Watch watch, long revision, Function<String, Lane> laneOf) {
         takeOut(watch);
         watch.cursor = Math.max(watch.cursor, revision);
         watch.connection.behind.add(watch);
         if (watch.credit <= 0) {
             watch.phase = Watch.Phase.PARKED;
         } else {
+            Lane lane = laneOf.apply(watch.namespace());
             watch.phase = Watch.Phase.BEHIND;
-            Lane lane = watch.connection.laneOf(watch.namespace());
+            watch.lane = lane;
             lane.add(watch);
             schedule(lane);
         }
@@ -107,18 +130,16 @@ final class OpenWatches {
     private void takeOut(Watch watch) {
         if (watch.phase == Watch.Phase.LIVE) {
             live.remove(watch);
-        } else if (watch.phase == Watch.Phase.BEHIND) {
-            Lane lane = watch.connection.laneOf(watch.namespace());
-            lane.remove(watch);
-            schedule(lane); // its turn removes it if it is empty
+        } else if (watch.lane != null) {
+            watch.lane.remove(watch);
+            schedule(watch.lane); // its turn removes it if it is empty
+            watch.lane = null;
         }
     }
 
     /** The revision up to which a watch that is not live has got all events. */
     static long positionOf(Watch watch) {
-        return watch.phase == Watch.Phase.BEHIND
-                ? watch.connection.laneOf(watch.namespace()).positionOf(watch)
-                : watch.cursor;
+        return watch.lane != null ? watch.lane.positionOf(watch) : watch.cursor;
     }
 
     private void schedule(Lane lane) {
@@ -144,8 +165,7 @@ final class OpenWatches {
     }
 
     private void reselect(Watch watch, Selection selection) {
-        WatchIndex index =
-                watch.phase == Watch.Phase.BEHIND ? watch.connection.laneOf(watch.namespace()).reading : live;
+        WatchIndex index = watch.lane != null ? watch.lane.reading : live;
         boolean wasIndexed = index.remove(watch);
         watch.selection = selection;
         if (wasIndexed) {

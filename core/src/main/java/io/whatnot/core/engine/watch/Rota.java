@@ -6,13 +6,18 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 
-/** The lanes that wait for a turn. Namespaces take turns, and within each namespace its connections do. */
+/**
+ * The lanes that wait for a turn. Namespaces take turns, and within each namespace its connections do. A shared lane counts as a
+ * namespace of its own.
+ */
 final class Rota {
-    private final SequencedMap<String, SequencedSet<Lane>> namespaces = new LinkedHashMap<>();
+    private final SequencedMap<Object, SequencedSet<Lane>> namespaces = new LinkedHashMap<>();
 
     /** Adds a lane at the end. One that already waits keeps its place. */
     void add(Lane lane) {
-        namespaces.computeIfAbsent(lane.namespace, _ -> new LinkedHashSet<>()).add(lane);
+        namespaces
+                .computeIfAbsent(lane.connection == null ? lane : lane.namespace, _ -> new LinkedHashSet<>())
+                .add(lane);
     }
 
     boolean isEmpty() {
@@ -21,7 +26,7 @@ final class Rota {
 
     /** Removes and returns the next lane. */
     Lane next() {
-        Map.Entry<String, SequencedSet<Lane>> first = namespaces.pollFirstEntry();
+        Map.Entry<Object, SequencedSet<Lane>> first = namespaces.pollFirstEntry();
         Lane lane = first.getValue().removeFirst();
         if (!first.getValue().isEmpty()) {
             namespaces.put(first.getKey(), first.getValue());

@@ -16,7 +16,7 @@ final class Watch {
     enum Phase {
         /** This node has not yet applied the revision that the watch requires. */
         WAITING,
-        /** It is in its {@link Lane}, and gets the initial state or events from the history. */
+        /** It is in a {@link Lane}, and gets the initial state or events from the history. */
         BEHIND,
         /** It is behind, and has no credit. */
         PARKED,
@@ -47,6 +47,9 @@ final class Watch {
     long cursor;
     /** The bytes that may still be sent. Can become negative, because a revision is always sent completely. */
     long credit;
+    /** Set while it is BEHIND. */
+    @Nullable
+    Lane lane;
     /** What is left to send of the initial state. */
     @Nullable
     InitialState initial;

@@ -21,8 +21,11 @@ final class WatchCatchUp {
     /** How long a client may take to read on in its initial state. */
     static final long STATE_SECONDS_MAX = 60;
 
-    /** The same when the history has moved past the state, so that the state's old values take additional memory. */
+    /** The same while the state can take more memory than the history of its namespace does: it is older, or has locks left. */
     private static final long OLD_STATE_SECONDS_MAX = 2;
+
+    /** A shared lane may spend so many times as much on sending as on reading, so a crowd does not hold up its other watches. */
+    private static final long SHARED_FACTOR = 4;
 
     private final OpenWatches watches;
     private final Histories histories;
@@ -60,7 +63,9 @@ final class WatchCatchUp {
     private void serve(Lane lane, Budget budget) {
         WatchConnection connection = lane.connection;
         try {
-            if (!lane.isEmpty() && hasRoom(connection)) {
+            if (connection == null) {
+                sendHistory(lane, budget);
+            } else if (!lane.isEmpty() && hasRoom(lane)) {
                 connection.lanes.putLast(lane.namespace, lane);
                 sendHistory(lane, budget);
                 sendStates(lane, budget);
@@ -68,29 +73,27 @@ final class WatchCatchUp {
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
             LOG.error("watches in namespace {} failed", lane.namespace, bug);
             counters.count(Counter.OBSERVER_FAILURES);
-            for (Watch watch : List.copyOf(connection.behind)) {
-                if (watch.phase == Watch.Phase.BEHIND && watch.namespace().equals(lane.namespace)) {
-                    compact(watch);
-                }
-            }
+            lane.watches().forEach(this::compact);
         }
-        window.served(connection);
+        if (connection != null) {
+            window.served(connection);
+        }
         if (lane.isEmpty()) {
-            connection.lanes.remove(lane.namespace, lane);
-        } else if (hasRoom(connection)) {
+            (connection == null ? watches.sharedLanes : connection.lanes).remove(lane.namespace, lane);
+        } else if (hasRoom(lane)) {
             watches.rota.add(lane);
         }
     }
 
-    /** After false, the connection's sink or the window resumes it. */
-    private boolean hasRoom(WatchConnection connection) {
-        return connection.hasRoom() && !window.isWaiting(connection);
+    /** After false, the connection's sink or the window resumes the lane. */
+    private boolean hasRoom(Lane lane) {
+        return lane.connection == null || (lane.connection.hasRoom() && !window.isWaiting(lane.connection));
     }
 
     // ---- the history
 
     private void sendHistory(Lane lane, Budget budget) {
-        while (!budget.isSpent() && hasRoom(lane.connection) && lane.beginPass(budget)) {
+        while (!budget.isSpent() && hasRoom(lane) && lane.beginPass(budget)) {
             if (lane.position < histories.floor(lane.namespace)) {
                 List<Watch> lost = lane.reading.all(lane.namespace);
                 lost.forEach(this::compact);
@@ -115,23 +118,26 @@ final class WatchCatchUp {
             }
             deliver(lane, next, budget);
             lane.position = next.revision();
-        } while (!budget.isSpent() && hasRoom(lane.connection) && !lane.reading.isEmpty());
+        } while (!budget.isSpent() && hasRoom(lane) && !lane.reading.isEmpty());
     }
 
-    /**
-     * The watches that don't get the revision now need another pass, which reads it again and moves them again. So sending may cost as
-     * much as that would, or a large revision would take quadratic time.
-     */
     private void deliver(Lane lane, Changes changes, Budget budget) {
         long reading = (long) (Budget.ITEM + Budget.LOOKUP) * changes.events().size();
-        Budget sending = new Budget(Budget.SHARE + reading + (long) Budget.ITEM * lane.connection.behind.size());
         budget.spend(reading);
+        // The watches that don't get the revision now need another pass, which reads it again and moves them again. So
+        // a connection's
+        // lane may spend as much on sending, or a large revision would take quadratic time.
+        Budget sending = new Budget(
+                lane.connection == null
+                        ? Math.min(lane.earned + SHARED_FACTOR * reading, SHARED_FACTOR * Budget.TURN)
+                        : Budget.SHARE + reading + (long) Budget.ITEM * lane.connection.behind.size());
         delivery.deliver(lane.reading, lane.namespace, changes, (_, steps) -> {
             boolean isPaid = !sending.isSpent();
-            sending.spend(steps);
+            sending.spend(isPaid ? steps : 0);
             budget.spend(isPaid ? steps : Budget.LOOKUP);
             return isPaid;
         });
+        lane.earned = sending.left();
     }
 
     private void compact(Watch watch) {
@@ -150,17 +156,17 @@ final class WatchCatchUp {
 
     /** Sends at least one part, so that a long pass does not keep states waiting. */
     private void sendStates(Lane lane, Budget budget) {
-        while (!lane.loading.isEmpty() && hasRoom(lane.connection)) {
+        while (!lane.loading.isEmpty() && hasRoom(lane)) {
             Watch watch = lane.loading.getFirst();
             InitialState state = Objects.requireNonNull(watch.initial);
             boolean wasLarge = state.isLarge();
             if (state.sendPart(watch, window, budget, scheduler.nanoTime())) {
                 watches.dropState(watch);
-            }
-            if (watch.initial != null && state.isLarge() && !wasLarge) {
+                watches.follow(watch);
+            } else if (state.isLarge() && !wasLarge) {
                 watches.queueForState(watch);
             } else {
-                watches.leaveBehind(watch, watch.cursor); // to the end of the lane, or to the history
+                watches.leaveBehind(watch, watch.cursor); // to the end of the lane
             }
             if (budget.isSpent()) {
                 return;
@@ -175,12 +181,12 @@ final class WatchCatchUp {
             return;
         }
         long now = scheduler.nanoTime();
-        if (watch.phase == Watch.Phase.QUEUED) {
+        if (watch.phase == Watch.Phase.QUEUED || (watch.lane != null && window.isWaiting(watch.connection))) {
             state.waitedUntil(now);
         }
         long idleSeconds = TimeUnit.NANOSECONDS.toSeconds(now - state.sentNanos());
         long seconds = TimeUnit.NANOSECONDS.toSeconds(now - state.begunNanos());
-        boolean isOld = watch.cursor < histories.floor(watch.namespace());
+        boolean isOld = state.hasLocksLeft() || watch.cursor < histories.floor(watch.namespace());
         if (idleSeconds >= STATE_SECONDS_MAX
                 || (isOld && (idleSeconds >= OLD_STATE_SECONDS_MAX || seconds >= STATE_SECONDS_MAX))) {
             watches.end(

@@ -44,6 +44,12 @@ final class WatchConnection {
         return lanes.computeIfAbsent(namespace, _ -> new Lane(this, namespace));
     }
 
+    /** Whether its own lane needs the history of a namespace. */
+    boolean isReading(String namespace) {
+        Lane lane = lanes.get(namespace);
+        return lane != null && lane.needsHistory();
+    }
+
     boolean hasRoom() {
         return sink.hasRoom() && !isCutOff();
     }

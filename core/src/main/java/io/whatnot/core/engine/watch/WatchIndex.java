@@ -158,8 +158,9 @@ final class WatchIndex {
     /** Returns the groups at the events' paths, the recursive ones above them, and those below a prefix lock. */
     List<Match> matching(String namespace, List<SharedEvent> events) {
         Root root = namespaces.get(namespace);
+        List<Match> matches = new ArrayList<>();
         if (root == null) {
-            return List.of();
+            return matches;
         }
         Map<Node, Hit> hits = new LinkedHashMap<>();
         Map<AbsolutePath, List<SharedEvent>> prefixLocks = new LinkedHashMap<>();
@@ -172,7 +173,6 @@ final class WatchIndex {
             }
         }
         prefixLocks.forEach((path, locks) -> addBelow(root, path, locks, hits));
-        List<Match> matches = new ArrayList<>();
         hits.forEach((node, hit) -> {
             addMatches(node.recursive, Candidates.of(hit.inSubtree, hit.locksAbove), matches);
             addMatches(node.exact, Candidates.of(hit.atPath, hit.locksAbove), matches);

@@ -133,11 +133,9 @@ final class WatchStarts {
                 .build());
         if (start.getInitialState()) {
             watch.initial = new InitialState(state, watch.selection, scheduler.nanoTime());
-        }
-        if (watch.initial == null && after >= watches.dispatched) {
-            watches.goLive(watch);
-        } else {
             watches.leaveBehind(watch, after);
+        } else {
+            watches.follow(watch);
         }
     }
 }

@@ -1,10 +1,15 @@
 package io.whatnot.core.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.whatnot.core.engine.base.HeapBudget;
+import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Target;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.state.rules.Trees;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -233,6 +238,28 @@ final class WatchCrowdTest {
         node.scheduler.pass(500);
         node.settle();
 
+        assertThat(idle.endCode(0)).isEqualTo(ErrorCode.VIEW_EXPIRED);
+    }
+
+    @Test
+    void aStateWithLocksLeftKeepsNoValuesOfOtherNamespacesAndExpiresSoon() {
+        IntStream.range(0, 2_000).forEach(i -> node.lock(Target.element("/a/" + i)));
+        node.put("busy", "/v", LARGE);
+        WeakReference<Object> old =
+                new WeakReference<>(Trees.get(node.machine.state(), "busy", AbsolutePath.parse("/v")));
+        WatchClient idle = crowd(
+                        1, 1, WatchClient.watching("/a").setInitialState(true).setCredit(1))
+                .getFirst();
+        node.settle();
+
+        node.put("busy", "/v", "new");
+        await().until(() -> {
+            System.gc();
+            return old.refersTo(null);
+        });
+
+        node.scheduler.pass(2_000);
+        node.settle();
         assertThat(idle.endCode(0)).isEqualTo(ErrorCode.VIEW_EXPIRED);
     }
 

@@ -23,6 +23,7 @@ import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.wire.Peer;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What a watch tells under access control. */
@@ -106,7 +107,7 @@ final class WatchRightsTest {
                 .isFalse();
     }
 
-    private static Result.Refused revise(Watch watch, long revision, Access access) {
+    private static Result.@Nullable Refused revise(Watch watch, long revision, Access access) {
         return watch.revise(revision, access, selection -> watch.selection = selection);
     }
 

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a crowd of one size against a hub, beside a bystander, and counts the hub's steps and memory. */
 final class CrowdRun {
@@ -108,6 +109,7 @@ final class CrowdRun {
     }
 
     /** Returns what has gone wrong apart from the costs, or null. */
+    @Nullable
     String run() {
         apply(session, new AdminCommand.ChangeSettings(List.of(new AdminCommand.Setting("namespacesMax", 10_000))));
         bystander.start(1, watching(bystanderNamespace(), "/beat"));
@@ -273,7 +275,7 @@ final class CrowdRun {
         return request.command() instanceof ElementCommand.Put put && put.path().depth() == 1;
     }
 
-    private static long bytes(Value value) {
+    private static long bytes(@Nullable Value value) {
         return value == null ? 0 : value.size();
     }
 

@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a crowd, named or from a seed, at two sizes. Returns what is too expensive, or null. */
-public final class CrowdSearch implements Function<Object, String> {
+public final class CrowdSearch implements Function<Object, @Nullable String> {
     static final Map<String, Crowd> KNOWN = Map.of(
             "one delete below many watches",
             crowd(Connections.ONE, false, Paths.FOLDER, Start.NOW, Writes.ONE_LARGE_DELETE, 1),
@@ -22,6 +23,8 @@ public final class CrowdSearch implements Function<Object, String> {
             crowd(Connections.TEN, false, Paths.FOLDER, Start.NOW, Writes.ONE_ELEMENT, 1),
             "many initial states",
             crowd(Connections.MANY, false, Paths.FOLDER, Start.WITH_STATE, Writes.ONE_ELEMENT, 60_000),
+            "many clients resume",
+            crowd(Connections.MANY, false, Paths.OWN, Start.IN_THE_PAST, Writes.ALL_ELEMENTS, 1),
             "many prefix locks end above many watches",
             crowd(Connections.TEN, false, Paths.OWN, Start.NOW, Writes.ONE_LARGE_UNLOCK, 1));
 
@@ -58,8 +61,10 @@ public final class CrowdSearch implements Function<Object, String> {
     }
 
     @Override
-    public String apply(Object nameOrSeed) {
-        Crowd crowd = nameOrSeed instanceof Long seed ? Crowd.random(seed) : KNOWN.get(nameOrSeed.toString());
+    public @Nullable String apply(Object nameOrSeed) {
+        Crowd crowd = nameOrSeed instanceof Long seed
+                ? Crowd.random(seed)
+                : Objects.requireNonNull(KNOWN.get(nameOrSeed.toString()));
         CrowdRun small = new CrowdRun(crowd, SMALL);
         CrowdRun large = new CrowdRun(crowd, FACTOR * SMALL);
         List<String> findings = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Estimates the memory that an object keeps alive. It sees the JDK's containers through their public methods. */
 final class Retained {
@@ -54,7 +55,7 @@ final class Retained {
         return bytes;
     }
 
-    private void reach(Object object) {
+    private void reach(@Nullable Object object) {
         if (object != null && !(object instanceof Enum) && !isOfOthers.test(object) && seen.add(object)) {
             left.push(object);
         }
