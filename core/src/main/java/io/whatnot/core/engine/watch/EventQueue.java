@@ -163,10 +163,7 @@ final class EventQueue {
     }
 
     private static long bytes(WatchEvent event) {
-        return (long) EVENT_BYTES
-                + event.path().length()
-                + (event.value() == null ? 0 : event.value().size())
-                + (event.previous() == null ? 0 : event.previous().size());
+        return (long) EVENT_BYTES + event.path().length() + SharedEvent.valueBytes(event);
     }
 
     /** Marks all events up to {@code revision} as lost, except those already queued. */

@@ -19,6 +19,12 @@ final class SharedEvent {
         this.event = event;
     }
 
+    /** The size of the value and the previous one. */
+    static int valueBytes(WatchEvent event) {
+        return (event.value() == null ? 0 : event.value().size())
+                + (event.previous() == null ? 0 : event.previous().size());
+    }
+
     /** The message with or without the previous value. */
     V1.Event message(boolean previousValue) {
         if (previousValue && event.previous() != null) {

@@ -122,7 +122,10 @@ final class WatchCatchUp {
     }
 
     private void deliver(Lane lane, Changes changes, Budget budget) {
-        long reading = (long) (Budget.ITEM + Budget.LOOKUP) * changes.events().size();
+        long reading = 0;
+        for (SharedEvent shared : changes.events()) {
+            reading += Budget.ITEM + Budget.LOOKUP + SharedEvent.valueBytes(shared.event) / Budget.BYTES_IN_A_STEP;
+        }
         budget.spend(reading);
         // The watches that don't get the revision now need another pass, which reads it again and moves them again. So
         // a connection's
