@@ -423,7 +423,7 @@ final class SimulatedClient {
             public void events(Revision at, List<WatchEvent> events) {
                 events.stream()
                         .filter(event -> event.change() != Change.GAP) // it only repeats the path of the watch
-                        .forEach(event -> world.rights.told(who, at.value(), event.path()));
+                        .forEach(event -> world.rights.told(who, event));
             }
 
             @Override

@@ -12,6 +12,7 @@ import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.map.OrderedMap;
 import java.util.ArrayList;
@@ -121,6 +122,21 @@ public final class RightsChecker implements Commit.Checker {
                 isAllowed(then, Right.WATCH, path, false) || gotRightSince,
                 GUARANTEE,
                 () -> who + " is told of " + path + " at " + revision + " in spite of " + then);
+    }
+
+    /** The same for an event. A prefix lock is visible to those who may watch anything that it covers. */
+    public void told(String who, WatchEvent event) {
+        long revision = event.revision().value();
+        AbsolutePath covered = event.target() == null || event.target().scope() != Scope.PREFIX
+                ? event.path()
+                : permissions.tailMap(permissions.floorKey(revision), true).values().stream()
+                        .flatMap(rules -> rules.stream()
+                                .map(Permission::path)
+                                .filter(path ->
+                                        path.startsWith(event.path()) && isAllowed(rules, Right.WATCH, path, false)))
+                        .findFirst()
+                        .orElse(event.path());
+        told(who, revision, covered);
     }
 
     private List<Permission> now() {
