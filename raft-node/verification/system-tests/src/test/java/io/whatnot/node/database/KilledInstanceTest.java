@@ -30,13 +30,15 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @StartsProcesses
 final class KilledInstanceTest extends Directories {
-    /** Prints the record when it has a lock. Its arguments are the URL, the table, its endpoint and its fence. */
+    private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Prints the record when it has a lock. Its arguments are the URL, the table, its endpoint, its fence and its time-out. */
     public static void main(String[] arguments) throws Exception {
         DataSource source = new DriverDataSource(arguments[0], null, new Properties(), "shop", TestDatabase.PASSWORD);
         Peers peers = Peers.jdbc(source).table(arguments[1]).fenceAfter(Duration.parse(arguments[3]));
         NamespaceManager.builder()
                 .cluster("shop")
-                .requestTimeout(Duration.ofSeconds(15))
+                .requestTimeout(Duration.parse(arguments[4]))
                 .withPeers(peers)
                 .withAddress(arguments[2])
                 .build()
@@ -65,10 +67,10 @@ final class KilledInstanceTest extends Directories {
 
     /** Another test's instance could take the default port after the kill, and would then rightly cause a recovery. */
     private NodeProcess start(String name) throws IOException {
-        return start(name, temporary, Duration.ofMinutes(10));
+        return start(name, temporary, Duration.ofMinutes(10), USUAL_TIMEOUT);
     }
 
-    private NodeProcess start(String name, Path folder, Duration fence) throws IOException {
+    private NodeProcess start(String name, Path folder, Duration fence, Duration timeout) throws IOException {
         String url = database.kind == TestDatabase.Kind.H2
                 ? "jdbc:h2:" + temporary.resolve("shop") + ";WRITE_DELAY=0"
                 : database.url;
@@ -76,7 +78,7 @@ final class KilledInstanceTest extends Directories {
                 temporary.resolve(name + ".log"),
                 KilledInstanceTest.class,
                 List.of("-Djava.io.tmpdir=" + folder),
-                List.of(url, database.table, FreePorts.pairs(1).get(0), fence.toString()));
+                List.of(url, database.table, FreePorts.pairs(1).get(0), fence.toString(), timeout.toString()));
     }
 
     private static String recordOf(NodeProcess process) {
@@ -97,11 +99,12 @@ final class KilledInstanceTest extends Directories {
     @Test
     void withoutItsFileTheFirstLockOfTheNextInstanceOutlastsTheWait() throws Exception {
         Duration fence = Duration.ofSeconds(25);
-        try (NodeProcess killed = start("killed", temporary, fence)) {
+        try (NodeProcess killed = start("killed", temporary, fence, USUAL_TIMEOUT)) {
             recordOf(killed);
             killed.kill();
         }
-        try (NodeProcess next = start("next", Files.createDirectory(temporary.resolve("container")), fence)) {
+        Path container = Files.createDirectory(temporary.resolve("container"));
+        try (NodeProcess next = start("next", container, fence, Duration.ofSeconds(15))) {
             assertThat(recordOf(next))
                     .contains("these voters do not answer", "This wait ends in")
                     .doesNotContain("recovery_millis");

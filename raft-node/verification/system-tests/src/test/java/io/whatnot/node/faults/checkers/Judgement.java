@@ -31,6 +31,7 @@ public final class Judgement {
     private final Map<String, String> kinds = new HashMap<>();
     private final Map<String, String> registerPaths = new HashMap<>();
     private final Map<String, Integer> counts = new TreeMap<>();
+    private final Map<String, Integer> unknown = new TreeMap<>();
     private final Map<String, Long> violationsByGuarantee = new TreeMap<>();
     private long operations;
     private long answered;
@@ -147,6 +148,8 @@ public final class Judgement {
         }
         if (!line.word(0).equals("unknown") && !kind.equals("held")) {
             answered++;
+        } else if (!kind.equals("held")) {
+            unknown.merge(kind + " " + line.words().getLast(), 1, Integer::sum);
         }
         switch (kind) {
             case "get", "put", "delete" -> {
@@ -223,8 +226,13 @@ public final class Judgement {
 
     /** How much there was to judge. */
     public List<String> summary() {
+        Map<String, Integer> outcomes = new TreeMap<>(unknown);
+        kinds.values().stream()
+                .filter(kind -> !kind.equals("held"))
+                .forEach(kind -> outcomes.merge(kind + " unanswered", 1, Integer::sum));
         List<String> lines = new ArrayList<>(List.of(
                 "operations: " + counts,
+                "unknown outcomes: " + outcomes,
                 registers.judged() + " operations on registers, put in order",
                 leases.summary(),
                 watches.summary(),

@@ -11,6 +11,7 @@ import io.whatnot.node.faults.checkers.Losses;
 import io.whatnot.node.faults.clients.FaultyClients;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,9 @@ final class Nemesis {
     private static final int SLOW_ONE_IN = 5;
 
     private static final Duration WHOLE = Duration.ofSeconds(60);
+
+    /** A fault cuts off about one operation in each thread. So a slow machine, too, must complete many between two faults. */
+    private static final int REVISIONS_BETWEEN_FAULTS = 2_000;
 
     private final FaultyCluster cluster;
     private final FaultyClients clients;
@@ -152,6 +156,7 @@ final class Nemesis {
         Duration longer = mayForget && cluster.servesEtcd() ? FOR_KEY_LEASES : Duration.ZERO;
         boolean writable = write(wasDown ? WRITABLE_AFTER_A_START.plus(longer) : WRITABLE);
         long writableMillis = millisSince(healed);
+        long healedAt = Collections.max(cluster.revisions());
         if (!wasDown) {
             writableMillisMax = Math.max(writableMillisMax, writableMillis);
         }
@@ -176,6 +181,9 @@ final class Nemesis {
                 disturbance.isEmpty() ? "" : ", when no more " + disturbance,
                 epochs));
         TimeUnit.MILLISECONDS.sleep(random.nextInt(1_500)); // some calm between faults, for nothing in particular
+        if (whole) {
+            cluster.await(WHOLE, () -> Collections.max(cluster.revisions()) - healedAt >= REVISIONS_BETWEEN_FAULTS);
+        }
         return whole && !ended;
     }
 
