@@ -1,5 +1,6 @@
 package io.whatnot.client;
 
+import io.whatnot.client.internal.peers.DirectoryPeers;
 import io.whatnot.client.internal.peers.DnsPeers;
 import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.client.internal.peers.KubernetesPeers;
@@ -13,6 +14,25 @@ import javax.sql.DataSource;
  * immutable: each option returns a new value. They accept at most 1,000 instances.
  */
 public interface Peers extends Platform {
+    /**
+     * The instances run on one machine, and find each other in a directory: processes on a laptop, or containers that share a
+     * volume. The first instance creates the directory if it is missing. Unless you have set a secret, each instance puts its public
+     * key there, and accepts those that it finds. So whoever may write to the directory can join the cluster.
+     *
+     * <p>File locks prove that an instance has died, so the cluster needs no operator after any crash. Don't let the application's
+     * own code open the files in the directory, because that frees its lock. The cluster also has a {@linkplain #fencedAfter fence}
+     * of 10 seconds. It waits for the fence if the directory was deleted, if the file system's locks can't be trusted, and at the very
+     * first start in containers.
+     *
+     * <p>An instance listens on loopback, at two free ports from 7400 to 7599. In a container whose directory is in a volume, it
+     * takes the container's address. {@code WHATNOT_ADDRESS} overrides both.
+     *
+     * @param path each cluster has a subdirectory with its name there
+     */
+    static Directory directory(Path path) {
+        return DirectoryPeers.of(path);
+    }
+
     /**
      * The instances find each other in the table {@code whatnot_peers} of the service's own database: PostgreSQL, MySQL,
      * MariaDB or H2. The first instance creates the table if it is missing. Unless you have set a secret, each instance puts its
@@ -59,6 +79,24 @@ public interface Peers extends Platform {
      */
     static Dns dns(String nameAndPort) {
         return DnsPeers.of(nameAndPort);
+    }
+
+    /** The instances in a directory. */
+    interface Directory extends Peers {
+        /**
+         * The name or address at which the other instances reach this one. {@code 127.0.0.1} says that all instances share this
+         * process's network, so that the first start needs no wait.
+         *
+         * @throws IllegalArgumentException if this is no host
+         */
+        Directory host(String host);
+
+        /**
+         * The time of the {@linkplain #fencedAfter fence}. Locks outlast a stalled or full disk of this time, less 5 seconds.
+         *
+         * @param time from 5 seconds to 10 minutes
+         */
+        Directory fenceAfter(Duration time);
     }
 
     /** The instances in a table. */

@@ -3,6 +3,7 @@ package io.whatnot.all;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.all.host.Application;
+import io.whatnot.all.host.FixedApplication;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.StartsProcesses;
 import java.io.File;
@@ -27,6 +28,7 @@ final class HostLibrariesTest {
     Path folder;
 
     private Path runtime = Path.of(System.getProperty("java.home"));
+    private Class<?> program = Application.class;
 
     @Test
     void itWorksAndIsQuietBesideOldVersionsOfItsLibraries() throws Exception {
@@ -40,6 +42,15 @@ final class HostLibrariesTest {
         assertThat(output.replaceFirst(".*This is the last instance", ""))
                 .contains("A new cluster begins")
                 .doesNotContain("WARN", "ERROR", "SEVERE", "jraft");
+    }
+
+    @Test
+    void aFixedListOfInstancesNeedsNoOtherJar() throws Exception {
+        program = FixedApplication.class;
+
+        assertThat(run(0, "-cp", path(JAR, "test-classes", jarOf("slf4j-api"), jarOf("slf4j-simple"))))
+                .contains("the second gets Optional.empty")
+                .doesNotContain("NoClassDefFoundError", "ClassNotFoundException", "WARNING:");
     }
 
     /** The runtime has only the modules that the jar requires. */
@@ -98,7 +109,7 @@ final class HostLibrariesTest {
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Djava.io.tmpdir=" + folder);
         java.command().addAll(List.of(flags));
-        java.command().add(Application.class.getName());
+        java.command().add(program.getName());
         java.command().addAll(FreePorts.pairs(2));
         Path log = folder.resolve("log");
         Process process =

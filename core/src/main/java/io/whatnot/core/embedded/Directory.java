@@ -50,6 +50,11 @@ public interface Directory extends Platform {
     @Nullable
     CurrentSecret secret();
 
+    /** A sentence on how to avoid the wait for a record that can't be proven; empty if there is no way. Does not block. */
+    default String adviceOnWait() {
+        return "";
+    }
+
     /** A hash of the keys that this instance accepts. Does not block. */
     default int keysHash() {
         return 0;

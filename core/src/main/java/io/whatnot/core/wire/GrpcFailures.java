@@ -124,7 +124,7 @@ public final class GrpcFailures {
                             + alert.group().toLowerCase(Locale.ROOT).replace('_', ' ')
                             + "): show a certificate of an authority that the nodes accept, and check the node's log"
                             + SAME_SECRET
-                            + ". Instances with a database and no secret accept only the certificates in their table");
+                            + ". Instances with a database or a directory and no secret accept only the certificates that are listed there");
         }
         // Match Netty's exceptions by name, because this package does not depend on Netty.
         return switch (cause.getClass().getSimpleName()) {

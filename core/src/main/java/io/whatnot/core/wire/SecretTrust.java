@@ -55,14 +55,14 @@ final class SecretTrust extends X509ExtendedTrustManager {
         String name = "its certificate " + fingerprint(shown);
         boolean isOfThisCluster = TlsFiles.isNode(shown, cluster);
         if (verdict == ListedKeys.Verdict.UNKNOWN) {
-            String text = name + " is new, and this instance looks for it in the table of peers";
+            String text = name + " is new, and this instance looks for it among its peers";
             if (isServer) {
                 throw new WrongSecretException(text, isOfThisCluster);
             }
             throw new IllegalStateException(text);
         }
         WrongSecretException refusal = new WrongSecretException(
-                name + " is not in this instance's table of peers. It uses another database, or a "
+                name + " is not listed among this instance's peers. It uses another database or directory, or a "
                         + ClusterSecret.VARIABLE + " that is not listed there",
                 isOfThisCluster);
         refusal.initCause(new CertPathValidatorException(

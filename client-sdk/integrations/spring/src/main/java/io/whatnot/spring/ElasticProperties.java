@@ -38,7 +38,7 @@ public record ElasticProperties(
     }
 
     /**
-     * How the instances find each other. Set one of jdbc, kubernetes and dns, or define a bean of the type Peers.
+     * How the instances find each other. Set one of directory, jdbc, kubernetes and dns, or define a bean of the type Peers.
      *
      * @param kubernetes The labels of the application's pods, such as app=shop.
      * @param port With kubernetes: the port of all instances. Default: 7400.
@@ -106,6 +106,10 @@ public record ElasticProperties(
         if (address != null) {
             checked("address", () -> builder.withAddress(address));
         }
+        applySettingsTo(builder);
+    }
+
+    void applySettingsTo(NamespaceManager.Builder builder) {
         if (secret != null) {
             builder.withNodeSetting("tls.secret", secret);
         }
@@ -144,7 +148,7 @@ public record ElasticProperties(
             WrongPropertyException wrong = new WrongPropertyException(
                     start + String.valueOf(e.getMessage()).replace(start, ""),
                     "On a laptop or in a test, add the line whatnot.endpoints=local. Otherwise correct the properties of"
-                            + " the instance: whatnot.cluster, whatnot.peers.*, whatnot.address, whatnot.secret,"
+                            + " the instance: whatnot.cluster, whatnot.peers.*, whatnot.raft.*, whatnot.address, whatnot.secret,"
                             + " whatnot.insecure and whatnot.settings.*.");
             wrong.initCause(e);
             throw wrong;

@@ -5,6 +5,7 @@ import static io.whatnot.spring.ElasticProperties.checked;
 import io.whatnot.client.Peers;
 import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.spring.tables.WrappedDataSource;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,16 +18,18 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The instances in the application's database, and the fence.
+ * The instances in the application's database or in a directory, and the fence.
  *
  * @param jdbc Set it to true to let the instances find each other in the application's data source.
+ * @param directory A directory in which the instances on one machine find each other, such as .whatnot.
  * @param table With jdbc: the name of the table. Default: whatnot_peers.
- * @param host With jdbc: the address of this machine, such as 127.0.0.1 on a laptop. Default: that of its default route.
- * @param fenceAfter With jdbc or kubernetes: the time of the fence. Default: 20s.
+ * @param host With jdbc or directory: the address of this machine, such as 127.0.0.1 on a laptop. Default: what the peers find.
+ * @param fenceAfter With jdbc, directory or kubernetes: the time of the fence. Default: 20s, and 10s with a directory.
  */
 @ConfigurationProperties("whatnot.peers")
 public record JdbcProperties(
         @DefaultValue("false") boolean jdbc,
+        @Nullable String directory,
         @Nullable String table,
         @Nullable String host,
         @Nullable Duration fenceAfter) {
@@ -36,6 +39,7 @@ public record JdbcProperties(
     /** Drops blanks and quotes around the values. */
     @ConstructorBinding
     public JdbcProperties {
+        directory = ElasticProperties.clean(directory);
         table = ElasticProperties.clean(table);
         host = ElasticProperties.clean(host);
     }
@@ -47,6 +51,11 @@ public record JdbcProperties(
      * @param own that of {@link PeersUrlProperties}
      */
     Optional<Peers> complete(Optional<Peers> others, @Nullable DataSource own, ListableBeanFactory beans) {
+        if (directory != null && (jdbc || others.isPresent())) {
+            throw new WrongPropertyException(
+                    "whatnot.peers.directory is set, and so is whatnot.peers.jdbc, whatnot.peers.kubernetes or whatnot.peers.dns",
+                    "Remove one of them.");
+        }
         if (jdbc && others.isPresent()) {
             throw new WrongPropertyException(
                     "whatnot.peers.jdbc is set, and so is whatnot.peers.kubernetes or whatnot.peers.dns",
@@ -56,14 +65,23 @@ public record JdbcProperties(
             return Optional.of(inDatabase(own, beans));
         }
         ElasticProperties.PeersProperties.requireWith("table", table, "jdbc", null);
-        ElasticProperties.PeersProperties.requireWith("host", host, "jdbc", null);
         ElasticProperties.PeersProperties.requireWith("url", own, "jdbc", null);
+        if (directory != null) {
+            return Optional.of(inDirectory(directory));
+        }
+        ElasticProperties.PeersProperties.requireWith("host", host, "jdbc or whatnot.peers.directory", null);
         if (fenceAfter != null && others.orElse(null) instanceof Peers.Kubernetes pods) {
             return Optional.of(checked("peers.fence-after", () -> pods.fenceAfter(fenceAfter)));
         }
         ElasticProperties.PeersProperties.requireWith(
-                "fence-after", fenceAfter, "jdbc or whatnot.peers.kubernetes", null);
+                "fence-after", fenceAfter, "jdbc, whatnot.peers.directory or whatnot.peers.kubernetes", null);
         return others;
+    }
+
+    private Peers inDirectory(String path) {
+        Peers.Directory all = checked("peers.directory", () -> Peers.directory(Path.of(path)));
+        Peers.Directory atHost = host == null ? all : checked("peers.host", () -> all.host(host));
+        return fenceAfter == null ? atHost : checked("peers.fence-after", () -> atHost.fenceAfter(fenceAfter));
     }
 
     private Peers inDatabase(@Nullable DataSource own, ListableBeanFactory beans) {
@@ -78,16 +96,22 @@ public record JdbcProperties(
         beans.getBeanProvider(Migrated.class).getIfAvailable();
         Peers.Jdbc all = Peers.jdbc(WrappedDataSource.original(database));
         Peers.Jdbc inTable = table == null ? all : checked("peers.table", () -> all.table(table));
-        Peers.Jdbc atHost = host == null ? inTable : checked("peers.host", () -> inTable.host(host));
+        // Docker Compose restarts the database with each run, so each start would wait for the fence.
+        String at = host == null && own == null && hasConnection(beans, "JdbcDockerComposeConnectionDetails")
+                ? "127.0.0.1"
+                : host;
+        Peers.Jdbc atHost = at == null ? inTable : checked("peers.host", () -> inTable.host(at));
         Peers.Jdbc fenced =
                 fenceAfter == null ? atHost : checked("peers.fence-after", () -> atHost.fenceAfter(fenceAfter));
-        return own == null && hasTestContainer(beans) ? ((JdbcPeers) fenced).ofTest() : fenced;
+        return own == null && hasConnection(beans, "$JdbcContainerConnectionDetails")
+                ? ((JdbcPeers) fenced).ofTest()
+                : fenced;
     }
 
-    /** Whether the data source leads to a container of Testcontainers, by {@code @ServiceConnection}. */
-    private static boolean hasTestContainer(ListableBeanFactory beans) {
+    /** Whether the data source leads to a container that Spring Boot has started, by the name of the class that describes it. */
+    private static boolean hasConnection(ListableBeanFactory beans, String ending) {
         return Stream.of(beans.getBeanNamesForType(ConnectionDetails.class, false, false))
                 .map(name -> String.valueOf(beans.getType(name, false)))
-                .anyMatch(type -> type.endsWith("$JdbcContainerConnectionDetails"));
+                .anyMatch(type -> type.endsWith(ending));
     }
 }

@@ -33,6 +33,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /** Makes the beans that the application has not made itself. */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
@@ -40,6 +41,7 @@ import org.springframework.util.ClassUtils;
     WhatnotProperties.class,
     ElasticProperties.class,
     JdbcProperties.class,
+    RaftProperties.class,
     PeersUrlProperties.class,
     CachedLeasesProperties.class
 })
@@ -55,6 +57,7 @@ public class WhatnotAutoConfiguration {
             WhatnotProperties properties,
             ElasticProperties elastic,
             JdbcProperties jdbc,
+            RaftProperties raft,
             PeersUrlProperties url,
             ListableBeanFactory beans,
             CachedLeasesProperties cachedLeases,
@@ -76,17 +79,22 @@ public class WhatnotAutoConfiguration {
                 ? Optional.empty()
                 : Optional.ofNullable(peersBean.getIfAvailable())
                         .or(() -> jdbc.complete(elastic.peers().create(), url.dataSource(environment), beans));
-        if (peers.isPresent() && ElasticProperties.isTrainingRun()) {
+        boolean isFixed = raft.isSet() && !properties.isLocal();
+        boolean hasNode = isFixed || peers.isPresent();
+        if (hasNode && ElasticProperties.isTrainingRun()) {
             return builder.local();
         }
-        if (peers.isPresent()) {
+        if (isFixed) {
+            raft.applyTo(builder, elastic.address(), peers.isPresent() || StringUtils.hasText(properties.endpoints()));
+            elastic.applySettingsTo(builder);
+        } else if (peers.isPresent()) {
             properties.requireFitForPeers();
             elastic.applyTo(builder, peers.get());
         } else if (secret != null && !properties.isLocal() && !properties.tls().isOn()) {
             builder.tls(ElasticProperties.checked("secret", () -> Tls.secret(secret)));
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-        return peers.isPresent() ? ElasticProperties.start(builder) : properties.connect(builder);
+        return hasNode ? ElasticProperties.start(builder) : properties.connect(builder);
     }
 
     /** Flyway refuses a schema in which Whatnot has made its table, so the instance starts after the migrations. */

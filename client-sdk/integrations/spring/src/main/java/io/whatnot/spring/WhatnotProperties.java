@@ -162,7 +162,8 @@ public record WhatnotProperties(
                     "whatnot.endpoints is not set",
                     "Name nodes of the cluster, such as whatnot.endpoints=10.0.0.5:7400,10.0.0.6:7400. For tests,"
                             + " whatnot.endpoints=local runs a cluster within the process. If the application's instances are"
-                            + " the cluster, set whatnot.peers.jdbc, whatnot.peers.kubernetes or whatnot.peers.dns instead.");
+                            + " the cluster, set whatnot.peers.directory, whatnot.peers.jdbc, whatnot.peers.kubernetes,"
+                            + " whatnot.peers.dns or whatnot.raft.nodes instead.");
         }
         try {
             return endpoints.equals(LOCAL) ? builder.local() : builder.connect(endpoints);

@@ -26,12 +26,14 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -83,7 +85,15 @@ final class ElasticPropertiesTest {
             peers.dns=localhost:7400 address=127.0.0.1:1/1           | a second, different port
             peers.dns=localhost:7400 address=127.0.0.1:1/9           | only Peers.jdbc
             peers.jdbc=true peers.dns=localhost:7400                 | whatnot.peers.jdbc is set, and so is
-            peers.dns=localhost:7400 peers.fence-after=30s           | works only with whatnot.peers.jdbc or
+            peers.dns=localhost:7400 peers.fence-after=30s           | works only with whatnot.peers.jdbc,
+            peers.directory=peers peers.jdbc=true                    | whatnot.peers.directory is set, and so is
+            peers.directory=peers peers.fence-after=1s               | whatnot.peers.fence-after can't be used
+            peers.directory=peers peers.table=peers                  | works only with whatnot.peers.jdbc
+            peers.directory=pom.xml                                  | It must be a directory
+            raft.nodes=127.0.0.1:1 address=127.0.0.1:1               | needs whatnot.raft.nodes, whatnot.raft.data and
+            raft.nodes=shop raft.data=votes address=127.0.0.1:1      | whatnot.raft.nodes can't be used
+            raft.nodes=127.0.0.1:3 raft.data=votes address=127.0.0.1:1 | not among whatnot.raft.nodes
+            raft.nodes=127.0.0.1:1 endpoints=127.0.0.1:1             | whatnot.raft is set, and so is
             peers.kubernetes=app=shop peers.fence-after=1s           | whatnot.peers.fence-after can't be used
             peers.dns=localhost:7400 peers.table=peers               | works only with whatnot.peers.jdbc
             endpoints=127.0.0.1:1 secret=open                        | whatnot.secret can't be used
@@ -121,6 +131,53 @@ final class ElasticPropertiesTest {
                 });
 
         assertThat(hadManager).containsExactly(false);
+    }
+
+    @Test
+    void anInstanceFindsItsPeersInADirectory(@TempDir Path peers) {
+        application
+                .withPropertyValues("whatnot.peers.directory=" + peers, "whatnot.peers.fence-after=5s")
+                .run(context -> {
+                    context.getBean(NamespaceManager.class).namespace("shop").put("/x", Value.of("1"));
+                    assertThat(peers.resolve("shop/record")).isNotEmptyDirectory();
+                });
+    }
+
+    @Test
+    void theInstancesOfAFixedListAreTheCluster(@TempDir Path votes) throws IOException {
+        List<String> nodes = List.of(freeEndpoint(), freeEndpoint());
+        IntFunction<ApplicationContextRunner> instance = i -> application.withPropertyValues(
+                "whatnot.raft.nodes=" + String.join(", ", nodes),
+                "whatnot.raft.data=" + votes.resolve("of" + i),
+                "whatnot.address=" + nodes.get(i));
+
+        instance.apply(0)
+                .run(first -> instance.apply(1).run(second -> {
+                    first.getBean(NamespaceManager.class).namespace("shop").put("/x", Value.of("1"));
+                    assertThat(second.getBean(NamespaceManager.class)
+                                    .namespace("shop")
+                                    .exists("/x"))
+                            .isTrue();
+                }));
+    }
+
+    /** It has the name of Spring Boot's class. */
+    private static final class PostgresJdbcDockerComposeConnectionDetails implements ConnectionDetails {}
+
+    @Test
+    void withDockerComposeAnInstanceListensOnLoopback() {
+        DataSource database = new DriverManagerDataSource("jdbc:h2:mem:composed;DB_CLOSE_DELAY=-1");
+        application
+                .withPropertyValues("whatnot.peers.jdbc=true")
+                .withBean(DataSource.class, () -> database)
+                .withBean(
+                        PostgresJdbcDockerComposeConnectionDetails.class,
+                        PostgresJdbcDockerComposeConnectionDetails::new)
+                .run(context -> {
+                    context.getBean(NamespaceManager.class).namespace("shop").put("/x", Value.of("1"));
+                    assertThat(new JdbcTemplate(database).queryForList("select name from whatnot_peers", String.class))
+                            .anyMatch(name -> name.startsWith("127.0.0.1:"));
+                });
     }
 
     /** It has the name of Spring Boot's class. */

@@ -1,7 +1,7 @@
 package io.whatnot.client.internal.embedded;
 
 import io.whatnot.client.Peers;
-import io.whatnot.client.internal.peers.JdbcPeers;
+import io.whatnot.client.internal.peers.SelfListedPeers;
 import io.whatnot.client.internal.peers.UnknownAddressException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,10 +46,10 @@ final class ElasticSettings {
                     "the setting " + PEER_PORT + " is unknown; write the address as host:port/port");
         }
         if (address.peerPort() != 0) {
-            if (!(peers instanceof JdbcPeers)) {
+            if (!(peers instanceof SelfListedPeers)) {
                 throw new IllegalArgumentException(
                         "the address " + address.endpoint() + "/" + address.peerPort()
-                                + " has two separate ports, but only Peers.jdbc can tell the other instances the second. Use a port and the next one");
+                                + " has two separate ports, but only Peers.jdbc and Peers.directory can tell the other instances the second. Use a port and the next one");
             }
             settings.put(PEER_PORT, Integer.toString(address.peerPort()));
         }

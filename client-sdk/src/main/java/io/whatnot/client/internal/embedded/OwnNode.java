@@ -3,9 +3,9 @@ package io.whatnot.client.internal.embedded;
 import io.whatnot.client.Peers;
 import io.whatnot.client.Tls;
 import io.whatnot.client.internal.base.ShutdownHook;
-import io.whatnot.client.internal.peers.JdbcContext;
-import io.whatnot.client.internal.peers.JdbcDirectory;
-import io.whatnot.client.internal.peers.JdbcPeers;
+import io.whatnot.client.internal.peers.PeersContext;
+import io.whatnot.client.internal.peers.RowDirectory;
+import io.whatnot.client.internal.peers.SelfListedPeers;
 import io.whatnot.client.internal.wire.InProcessWire;
 import io.whatnot.client.internal.wire.OwnInstanceWire;
 import io.whatnot.core.embedded.ElasticNode;
@@ -39,7 +39,7 @@ import org.slf4j.Logger;
  */
 public final class OwnNode implements AutoCloseable {
     private final EmbeddedNode node;
-    private final @Nullable JdbcDirectory directory;
+    private final @Nullable RowDirectory directory;
     private final List<String> seeds;
     private final @Nullable String secretText;
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
@@ -71,12 +71,12 @@ public final class OwnNode implements AutoCloseable {
                         .orElse(0L);
         CompletableFuture<Void> failed = new CompletableFuture<>();
         try {
-            if (peers instanceof JdbcPeers jdbc) {
-                DatabaseStart started = DatabaseStart.of(
+            if (peers instanceof SelfListedPeers selfListed) {
+                DirectoryStart started = DirectoryStart.of(
                         starter,
                         plan,
-                        jdbc,
-                        new JdbcContext(
+                        selfListed,
+                        new PeersContext(
                                 task -> threads.apply(task).start(),
                                 random,
                                 nanoTime,
@@ -142,7 +142,7 @@ public final class OwnNode implements AutoCloseable {
         }
     }
 
-    /** The credentials that accept the keys in the node's database; null if it has other TLS, or none. */
+    /** The credentials that accept the keys of the node's peers; null if it has other TLS, or none. */
     public @Nullable CurrentSecret secret() {
         return directory == null ? null : directory.secret();
     }

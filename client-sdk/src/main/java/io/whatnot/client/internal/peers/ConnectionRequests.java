@@ -25,7 +25,7 @@ final class ConnectionRequests {
     private static final long BURST_PAUSE_MILLIS = 30_000;
 
     private final DataSource source;
-    private final JdbcContext context;
+    private final PeersContext context;
     private final Runnable onReady;
 
     private @Nullable BorrowedConnection ready;
@@ -42,7 +42,7 @@ final class ConnectionRequests {
     private boolean isClosed;
 
     /** @param onReady runs on the thread of the request that has won */
-    ConnectionRequests(DataSource source, JdbcContext context, Runnable onReady) {
+    ConnectionRequests(DataSource source, PeersContext context, Runnable onReady) {
         this.onReady = onReady;
         this.source = source;
         this.context = context;

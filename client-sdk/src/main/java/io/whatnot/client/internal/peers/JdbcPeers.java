@@ -3,10 +3,8 @@ package io.whatnot.client.internal.peers;
 import io.whatnot.client.Peers;
 import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.wire.ClusterSecret;
-import io.whatnot.core.wire.Endpoints;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -14,7 +12,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The options of {@code Peers.jdbc}. Each instance {@linkplain #open opens} a directory of its own with them. */
-public final class JdbcPeers implements Peers.Jdbc {
+public final class JdbcPeers implements Peers.Jdbc, SelfListedPeers {
     private static final Pattern TABLE =
             Pattern.compile("([A-Za-z_][A-Za-z0-9_]{0,62}\\.)?[A-Za-z_][A-Za-z0-9_]{0,62}");
 
@@ -54,13 +52,7 @@ public final class JdbcPeers implements Peers.Jdbc {
 
     @Override
     public Peers.Jdbc host(String name) {
-        String stripped = Objects.requireNonNull(name, "host must not be null").strip();
-        String bracketed = stripped.contains(":") && !stripped.startsWith("[") ? "[" + stripped + "]" : stripped;
-        if (!Endpoints.isOne(bracketed + ":1")) {
-            throw new IllegalArgumentException("the host is \"" + name + "\". Write a name or an IP address without a"
-                    + " port, such as 127.0.0.1. To choose the port too, set WHATNOT_ADDRESS to host:port");
-        }
-        return new JdbcPeers(database, table, Endpoints.host(Endpoints.checked(bracketed + ":1")), fence, isOfTest);
+        return new JdbcPeers(database, table, OwnAddress.checkedHost(name), fence, isOfTest);
     }
 
     @Override
@@ -95,19 +87,8 @@ public final class JdbcPeers implements Peers.Jdbc {
     }
 
     @Override
-    public List<String> endpoints() {
-        throw new IllegalStateException(
-                "Peers.jdbc(...) can't be wrapped, because it needs the cluster's name. Pass it to Whatnot as it is");
-    }
-
-    /**
-     * Returns the platform of one instance. It does nothing until it is used.
-     *
-     * @param own the key of this instance; null if its user has set a secret or certificates, or wants no TLS
-     * @param peerPort 0 for the port after that of the endpoint
-     */
     public JdbcDirectory open(
-            String cluster, String endpoint, int peerPort, @Nullable ClusterSecret own, JdbcContext context) {
+            String cluster, String endpoint, int peerPort, @Nullable ClusterSecret own, PeersContext context) {
         long restoreMillis =
                 fence.toMillis() * 2 / 5; // the leader notices after another fifth, so its fence stays open
         PeerTable rows = new PeerTable(new KeptConnection(database, context), table, cluster, restoreMillis, context);

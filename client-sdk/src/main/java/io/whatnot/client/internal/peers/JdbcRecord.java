@@ -30,7 +30,7 @@ final class JdbcRecord implements RestorableStore {
     private final ProcessLock lock;
     private final Neighbours neighbours;
     private final long fenceMillis;
-    private final JdbcContext context;
+    private final PeersContext context;
 
     /** The versions that this instance has replaced since anybody else wrote. Only a replica that lags can still show them. */
     private final Deque<Long> replaced = new ArrayDeque<>();
@@ -49,12 +49,12 @@ final class JdbcRecord implements RestorableStore {
     /** MySQL's time at the last read. */
     private volatile long seconds;
 
-    private PeerTable.@Nullable Row written;
+    private @Nullable Row written;
     private long writtenAt;
     private boolean wasStale;
     private boolean hasWarned;
 
-    JdbcRecord(PeerTable table, ProcessLock lock, Neighbours neighbours, long fenceMillis, JdbcContext context) {
+    JdbcRecord(PeerTable table, ProcessLock lock, Neighbours neighbours, long fenceMillis, PeersContext context) {
         this.table = table;
         this.lock = lock;
         this.neighbours = neighbours;
@@ -72,7 +72,7 @@ final class JdbcRecord implements RestorableStore {
             if (hasLooked) {
                 return;
             }
-            PeerTable.Row row = readRow().orElse(null);
+            Row row = readRow().orElse(null);
             if (row != null && !table.dialect().isPostgres()) {
                 boolean isUntouched = table.dialect().isMySql()
                         && table.changedAt() - LAST_WRITE_SECONDS
@@ -83,7 +83,7 @@ final class JdbcRecord implements RestorableStore {
         }
     }
 
-    private Optional<PeerTable.Row> readRow() throws IOException {
+    private Optional<Row> readRow() throws IOException {
         if (context.now() - refusedAt < REFUSAL_MILLIS) {
             return table.read(NAME, false);
         }
@@ -93,7 +93,7 @@ final class JdbcRecord implements RestorableStore {
             if (!(e.getCause() instanceof SQLException refusal && SqlFailure.isUnknown(refusal))) {
                 throw e;
             }
-            Optional<PeerTable.Row> plain = table.read(NAME, false);
+            Optional<Row> plain = table.read(NAME, false);
             refusedAt = context.now();
             return plain;
         }
@@ -102,7 +102,7 @@ final class JdbcRecord implements RestorableStore {
     @Override
     public Reading inspect() throws IOException {
         lookFirst();
-        PeerTable.Row row = readRow().map(this::orNewer).orElse(null);
+        Row row = readRow().map(this::orNewer).orElse(null);
         if (row == null) {
             String now = context.now() - refusedAt < REFUSAL_MILLIS ? "" : table.incarnation();
             withoutRecord = now;
@@ -127,12 +127,12 @@ final class JdbcRecord implements RestorableStore {
     }
 
     /** Nobody can have waited for the fence since. That is all that is known of a database which gives no evidence. */
-    private synchronized boolean hasJustWritten(PeerTable.Row row) {
+    private synchronized boolean hasJustWritten(Row row) {
         return written != null && written.version() == row.version() && context.now() - writtenAt < fenceMillis;
     }
 
     /** If the old version was restored instead, the next write finds that out. */
-    private synchronized PeerTable.Row orNewer(PeerTable.Row read) {
+    private synchronized Row orNewer(Row read) {
         wasStale = replaced.contains(read.version());
         return wasStale ? Objects.requireNonNull(written) : read;
     }
@@ -155,7 +155,7 @@ final class JdbcRecord implements RestorableStore {
         boolean isStampedThere = dialect.isPostgres() && !incarnation.isEmpty();
         String content = Stamp.append(text, incarnation, isStampedThere ? "" : Long.toString(seconds));
         String parameter = isStampedThere ? dialect.stampedContent() : "?";
-        PeerTable.Row next = new PeerTable.Row(NAME, table.newVersion(), content, "");
+        Row next = new Row(NAME, table.newVersion(), content, "");
         long sentAt = context.now();
         boolean isWritten = expected == 0
                 ? table.insert(NAME, next.version(), content, parameter)
@@ -167,7 +167,7 @@ final class JdbcRecord implements RestorableStore {
         return isWritten;
     }
 
-    private synchronized void remember(long expected, PeerTable.@Nullable Row next, long sentAt) {
+    private synchronized void remember(long expected, @Nullable Row next, long sentAt) {
         written = next;
         writtenAt = sentAt;
         if (next == null) {

@@ -51,7 +51,7 @@ final class KeptConnection {
         T of(PreparedStatement statement) throws SQLException;
     }
 
-    private final JdbcContext context;
+    private final PeersContext context;
     private final ConnectionRequests requests;
     private final Lock turn = new ReentrantLock(true);
     private final AtomicInteger statements = new AtomicInteger();
@@ -63,7 +63,7 @@ final class KeptConnection {
     private volatile boolean isInDoubt;
     private volatile boolean isClosed;
 
-    KeptConnection(DataSource source, JdbcContext context) {
+    KeptConnection(DataSource source, PeersContext context) {
         this.context = context;
         this.requests = new ConnectionRequests(source, context, this::keepLatecomer);
         this.evictedUntil = context.now() - EVICTIONS_AT_ONCE * EVICTION_MILLIS;

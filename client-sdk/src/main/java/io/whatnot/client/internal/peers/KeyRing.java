@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * The TLS of an instance whose user has set no secret. Its private key never leaves the process. Its row has its certificate, and it
  * accepts the certificates in the cluster's rows. So joining needs the right to write there, and reading gives nothing.
  *
- * <p>A handshake can't wait for the database. An unknown certificate is therefore refused and looked up, and its owner tries again.
+ * <p>A handshake can't wait for a read. An unknown certificate is therefore refused and looked up, and its owner tries again.
  */
 final class KeyRing implements ListedKeys {
     private static final Pattern CERTIFICATE =
@@ -30,8 +30,8 @@ final class KeyRing implements ListedKeys {
     private static final int BURST = 10;
     private static final int KEYS_MAX = 4 * Instances.COUNT_MAX;
 
-    private final PeerTable table;
-    private final JdbcContext context;
+    private final Row.Source source;
+    private final PeersContext context;
     private final String own;
     private final CurrentSecret credentials;
 
@@ -54,8 +54,8 @@ final class KeyRing implements ListedKeys {
     private boolean hasWarned;
     private volatile int hash;
 
-    KeyRing(ClusterSecret own, PeerTable table, JdbcContext context) {
-        this.table = table;
+    KeyRing(ClusterSecret own, Row.Source source, PeersContext context) {
+        this.source = source;
         this.context = context;
         this.own = own.certificate();
         this.credentials = new CurrentSecret(own, this);
@@ -72,10 +72,10 @@ final class KeyRing implements ListedKeys {
     }
 
     /** Reads the cluster's rows, and takes their keys. */
-    List<PeerTable.Row> read() throws IOException {
+    List<Row> read() throws IOException {
         long number = begin();
         try {
-            List<PeerTable.Row> rows = table.readAll(Instances.ROWS_MAX);
+            List<Row> rows = source.readAll();
             take(number, rows);
             return rows;
         } catch (IOException e) {
@@ -94,17 +94,17 @@ final class KeyRing implements ListedKeys {
         isDue = true;
     }
 
-    private synchronized void take(long number, List<PeerTable.Row> rows) {
+    private synchronized void take(long number, List<Row> rows) {
         long now = context.now();
         listed.values().removeIf(until -> now - until >= 0);
-        for (PeerTable.Row row : rows) {
+        for (Row row : rows) {
             if (!row.content().contains("PRIVATE KEY")) {
-                accept(row.content(), JdbcDirectory.isOfInstance(row) ? now + LINGER_MILLIS : now);
+                accept(row.content(), RowDirectory.isOfInstance(row) ? now + LINGER_MILLIS : now);
             } else if (!hasWarned) {
                 hasWarned = true;
                 context.log()
                         .warn(
-                                "The row \"{}\" of the table of peers is ignored, because it has a private key, which every reader of the table knows. Delete it, make a new secret, and insert only its certificate.",
+                                "The entry \"{}\" among the peers is ignored, because it has a private key, which everybody knows who can read there. Delete it, make a new secret, and add only its certificate.",
                                 row.name());
             }
         }

@@ -41,6 +41,12 @@ final class Neighbours {
         OF_PROCESS.put(this, database.url());
     }
 
+    /** Whether only this instance's address keeps it from finding them. */
+    boolean couldBeFound() {
+        return !OwnAddress.isUsualOnLoopback(endpoint)
+                && ON_LOOPBACK.matcher(OF_PROCESS.getOrDefault(this, "")).matches();
+    }
+
     /** Their ports; null if they can be anywhere. */
     @Nullable
     Set<Integer> ports(PeerTable table) throws IOException {
@@ -56,12 +62,20 @@ final class Neighbours {
         boolean isServer = OwnAddress.isUsualOnLoopback(endpoint)
                 && ON_LOOPBACK.matcher(url).matches()
                 && !table.hasSeveralMachines();
-        Map<Integer, Boolean> running = isServer || IN_FILE.matcher(url).matches() ? lock.running() : null;
+        return isServer || IN_FILE.matcher(url).matches() ? onThisMachine(lock, endpoint, isServer) : null;
+    }
+
+    /**
+     * The ports of the other instances on this machine that may be of this lock's cluster; null if they can't be found.
+     *
+     * @param scansPorts whether an instance may have another temporary folder, and so shows only by its ports
+     */
+    static @Nullable Set<Integer> onThisMachine(ProcessLock lock, String endpoint, boolean scansPorts) {
+        Map<Integer, Boolean> running = lock.running();
         if (running == null) {
             return null;
         }
-        // An instance with another temporary folder shows only by its ports.
-        Set<Integer> ports = new HashSet<>(isServer ? OwnAddress.takenPorts(Endpoints.host(endpoint)) : Set.of());
+        Set<Integer> ports = new HashSet<>(scansPorts ? OwnAddress.takenPorts(Endpoints.host(endpoint)) : Set.of());
         ports.addAll(running.keySet());
         ports.removeIf(port -> !running.getOrDefault(port, true) || port == Endpoints.port(endpoint));
         return ports;

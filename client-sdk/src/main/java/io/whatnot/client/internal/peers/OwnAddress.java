@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,6 +22,17 @@ final class OwnAddress {
     private static final int PORT_MAX = 7599;
 
     private OwnAddress() {}
+
+    /** @throws IllegalArgumentException if the user's text is no host */
+    static String checkedHost(String name) {
+        String stripped = Objects.requireNonNull(name, "host must not be null").strip();
+        String bracketed = stripped.contains(":") && !stripped.startsWith("[") ? "[" + stripped + "]" : stripped;
+        if (!Endpoints.isOne(bracketed + ":1")) {
+            throw new IllegalArgumentException("the host is \"" + name + "\". Write a name or an IP address without a"
+                    + " port, such as 127.0.0.1. To choose the port too, set WHATNOT_ADDRESS to host:port");
+        }
+        return Endpoints.host(Endpoints.checked(bracketed + ":1"));
+    }
 
     /** The address of the default route. Without one it is any address that other machines may reach, or else loopback. */
     static String host(Network network) throws IOException {

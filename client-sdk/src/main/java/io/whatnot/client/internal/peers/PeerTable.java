@@ -25,20 +25,17 @@ final class PeerTable {
     private static final int TEXTS_MAX = 5_000;
     private static final Pattern SCHEMA = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-    /** @param version random, and new with each write */
-    record Row(String name, long version, String content, String evidence) {}
-
     private final KeptConnection connection;
     private final String table;
     private final String cluster;
-    private final JdbcContext context;
+    private final PeersContext context;
     private final long restoreMillis;
 
     private boolean hasExisted;
     private @Nullable Long missingSince;
 
     /** @param restoreMillis how long it leaves a table that has vanished to a restore, which would fail if it found one */
-    PeerTable(KeptConnection connection, String table, String cluster, long restoreMillis, JdbcContext context) {
+    PeerTable(KeptConnection connection, String table, String cluster, long restoreMillis, PeersContext context) {
         this.context = context;
         this.restoreMillis = restoreMillis;
         this.connection = connection;
@@ -138,10 +135,10 @@ final class PeerTable {
     boolean replace(long version, Row next, String parameter) throws IOException {
         return updates(
                 "set version = ?, content = " + parameter + " where cluster_name = ? and name = ? and version = ?",
-                next.version,
-                next.content,
+                next.version(),
+                next.content(),
                 cluster,
-                next.name,
+                next.name(),
                 version);
     }
 

@@ -106,6 +106,7 @@ final class OutsiderTest {
         }
 
         assertThat(log.toString(StandardCharsets.UTF_8))
-                .containsOnlyOnce(other.seat.id.endpoint() + " uses this cluster's table, but does not reach");
+                .containsOnlyOnce(
+                        other.seat.id.endpoint() + " is listed among this cluster's peers, but does not reach");
     }
 }

@@ -563,6 +563,10 @@ final class CommandsTest {
         String before = Long.toString(holder.token().value() - 1);
         assertThat(run("watch", "--time", "--labels", "--after", before, "--events", "1", "/past").out)
                 .containsPattern("^\\d{4}-\\d\\d-\\d\\dT.* LOCKED .* \"reindex\"  by ");
+        try (var _ = whatnot.namespace("timed").lease("/held").acquire()) {
+            assertThat(run("watch", "-n", "timed", "--state", "--time", "--events", "1", "/held").out)
+                    .containsPattern("^\\d{4}-\\d\\d-\\d\\dT.* LOCKED +/held");
+        }
     }
 
     @Test
@@ -694,6 +698,10 @@ final class CommandsTest {
             assertThat(run("top", "-n", "top", "--once").out)
                     .contains("2 held, 1 waiting")
                     .containsSubsequence("1 ", "/busy", "test", "import", "0 ", "/quiet");
+            assertThat(run("top", "-n", "top").out)
+                    .as("not on a terminal")
+                    .contains("/busy")
+                    .doesNotContain("\u001b");
             assertThat(run("top", "-n", "top", "--once", "/quiet").out)
                     .contains("1 held, 0 waiting")
                     .doesNotContain("/busy");

@@ -124,7 +124,7 @@ public record ClusterRecord(
         } catch (TextFormat.ParseException | IllegalArgumentException e) {
             throw new IOException(
                     "the cluster's record is damaged (" + e.getMessage()
-                            + "). Delete it: it is the row \"record\" of the table of peers, or the Kubernetes Lease."
+                            + "). Delete it: it is the row \"record\" of the table of peers, the folder \"record\" in their directory, or the Kubernetes Lease."
                             + " A leader writes it again. Without one, the next cluster may begin with lower tokens",
                     e);
         }

@@ -77,6 +77,11 @@ public final class DirectoryView {
         });
     }
 
+    /** See {@link Directory#adviceOnWait}. */
+    public String adviceOnWait() {
+        return directory.adviceOnWait();
+    }
+
     boolean hasKeys() {
         return directory.secret() != null;
     }
@@ -112,10 +117,11 @@ public final class DirectoryView {
         }
         String why = switch (check) {
             case TABLE_CHECK_SAME -> "";
-            case TABLE_CHECK_OTHER -> "it runs, but uses another database, of which this one seems to be a copy";
+            case TABLE_CHECK_OTHER ->
+                "it runs, but uses another database or directory, of which this one seems to be a copy";
             case TABLE_CHECK_OPEN, UNRECOGNIZED ->
-                "it runs, but has not found this instance in the table yet. If that lasts, check that it reaches the database";
-            case TABLE_CHECK_NONE -> "it runs, but finds its peers in another way than by this table";
+                "it runs, but has not found this instance among its peers yet. If that lasts, check that it reaches its database or directory";
+            case TABLE_CHECK_NONE -> "it runs, but finds its peers in another way than this instance";
         };
         return why.isEmpty() ? null : new Absence(Reason.OTHER, why, other, check == TableCheck.TABLE_CHECK_OTHER);
     }

@@ -121,7 +121,7 @@ public final class Fence {
         return "the cluster pauses until its leader can renew the cluster's record, which it must do every "
                 + ReadableDuration.ofMillis(millis) + ": "
                 + (why.isEmpty()
-                        ? "its write has not finished yet. If this lasts, the database or the API is slow; give fenceAfter more time"
+                        ? "its write has not finished yet. If this lasts, the database, the disk or the API is slow; give fenceAfter more time"
                         : why);
     }
 }

@@ -106,7 +106,7 @@ final class Sweeper {
         for (String endpoint : writing) {
             if (cutOff.add(endpoint)) {
                 LOG.warn(
-                        "The instance {} uses this cluster's table, but does not reach its leader. If it belongs to the service, check the network, its address and its secret. Otherwise give it another cluster name or database.",
+                        "The instance {} is listed among this cluster's peers, but does not reach its leader. If it belongs to the service, check the network, its address and its secret. Otherwise give it another cluster name, database or directory.",
                         endpoint);
             }
         }

@@ -1,6 +1,7 @@
 package io.whatnot.node.members.elastic.search;
 
 import io.whatnot.core.embedded.FenceTime;
+import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
@@ -217,8 +218,14 @@ public final class Search {
                         takeover.seesLeader();
                         return CompletableFuture.completedFuture(Optional.of(Wait.indefinitely(problem)));
                     }
-                    return takeover.consider(list.join(), read.join(), answers);
+                    return takeover.consider(list.join(), read.join(), answers)
+                            .thenApply(wait -> read.join().isIntact() ? wait : wait.map(this::withAdvice));
                 });
+    }
+
+    private Wait withAdvice(Wait wait) {
+        String advice = others.directory().map(DirectoryView::adviceOnWait).orElse("");
+        return advice.isEmpty() ? wait : new Wait(wait.reason() + ". " + advice, wait.millis());
     }
 
     private void askUntil(CompletableFuture<?> platform) {
@@ -240,6 +247,13 @@ public final class Search {
         Set<String> named = new TreeSet<>(self.knownEndpoints());
         ClusterRecord record =
                 read.isCompletedExceptionally() ? null : read.join().record();
+        Set<Integer> neighbours =
+                read.isCompletedExceptionally() ? null : read.join().neighbours();
+        if (neighbours != null) { // the start needs no fence once all of them have answered
+            listed.stream()
+                    .filter(endpoint -> neighbours.contains(Endpoints.port(endpoint)))
+                    .forEach(named::add);
+        }
         if (record == null || record.voters().isEmpty()) {
             named.addAll(sample(listed, mayHaveMembers || others.directory().isPresent() ? 1 : SAMPLE));
         } else {

@@ -218,7 +218,7 @@ final class TakeoverAttempt {
 
     private static void warnOfCopy(String original) {
         LOG.warn(
-                "This database is a copy: its table names {}, which runs on another database. So a cluster of its own begins here. Leave the table out of your dumps, because it leads to the original.",
+                "This database or directory is a copy: it names {}, which runs on another one. So a cluster of its own begins here. Leave the list of peers out of your copies, because it leads to the original.",
                 original);
     }
 
@@ -272,7 +272,7 @@ final class TakeoverAttempt {
             boolean isOrdinary = ending == null
                     || (next.recoveryMillis() == 0
                             && old != null
-                            && (old.voters().isEmpty() || old.hasSoleHolder()));
+                            && (old.voters().isEmpty() || old.hasSoleHolder() || read.isDeserted()));
             if (heir.status().lastIndex() == 0 && isOrdinary) {
                 LOG.info(text);
             } else {
@@ -294,6 +294,8 @@ final class TakeoverAttempt {
             begins = "The cluster begins again, after its last instance has stopped in an orderly way.";
         } else if (record != null && record.hasSoleHolder()) {
             begins = "The cluster begins again, after its only instance has died.";
+        } else if (read.isDeserted()) {
+            begins = "The cluster begins again, after all its instances have died.";
         } else {
             begins = "The cluster goes on in a new epoch, without a majority of its old voters. Changes may be lost.";
         }

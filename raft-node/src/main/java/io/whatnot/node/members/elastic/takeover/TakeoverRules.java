@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  *
  * <ul>
  *   <li>A record and a {@link Fence}: the record has not changed for the fence's time, so the leader has stopped by itself. Before
- *       that time, the record must be provably the latest, and meet the next rule. Only a database table's proofs count then.
+ *       that time, the record must be provably the latest, and meet the next rule. Only the proofs of a table or a directory count then.
  *   <li>A record without a fence: each of its voters has answered or is proven dead, or at least half have answered and have their data.
  *   <li>Only a list of addresses: all voters have answered. Or the user trusts the list after a given time, and the instances
  *       that it has named in that time have answered. {@link #byList} has one exception, for a founding.
@@ -108,7 +108,7 @@ final class TakeoverRules {
         // After an outage of the platform, a living leader gets half the fence's time to renew the record first.
         long fenceLeftMillis = Math.max(
                 Fence.withDrift(fenceMillis) - seen.unchangedMillis(), fenceMillis / 2 - seen.availableMillis());
-        // Only the proofs of death of a database table count, because those of other platforms can be false.
+        // Only the proofs of death of a table or a directory count, because those of other platforms can be false.
         Predicate<MemberProcess> hasEnded = voter -> seen.isTable() && isProvenDead(seen, voter);
         ClusterRecord record = seen.record();
         if (fenceLeftMillis <= 0) {
@@ -137,11 +137,20 @@ final class TakeoverRules {
         if (!isComplete) {
             return new Wait(WaitReasons.recordMayBeOld(fenceMillis), expiry);
         }
-        boolean wasAlone = record != null
-                && record.hasSoleHolder()
-                && seen.voters().stream().allMatch(hasEnded)
-                && !known.reached().showsOtherInstance();
-        return new Proceed(false, wasAlone ? LeaseHolders.NONE : LeaseHolders.AS_RECORDED);
+        return new Proceed(
+                false, haveAllHoldersDied(known, seen, hasEnded) ? LeaseHolders.NONE : LeaseHolders.AS_RECORDED);
+    }
+
+    /** Whether the voters have died, and either their process was the only client, or the store knows that the others have died too. */
+    private static boolean haveAllHoldersDied(Knowledge known, Recorded seen, Predicate<MemberProcess> hasEnded) {
+        ClusterRecord record = seen.record();
+        if (record == null
+                || record.voters().isEmpty()
+                || !record.voters().stream().allMatch(hasEnded)) {
+            return false;
+        }
+        return (record.hasSoleHolder() && !known.reached().showsOtherInstance())
+                || (seen.read().isDeserted() && known.reached().generation().isEmpty());
     }
 
     /** Without a fence: each voter of the record has answered or is proven dead, or half of them have answered. */

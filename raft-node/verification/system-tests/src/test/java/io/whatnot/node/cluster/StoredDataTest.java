@@ -15,9 +15,9 @@ import io.whatnot.client.NodeStatus;
 import io.whatnot.client.Peers;
 import io.whatnot.client.Put;
 import io.whatnot.client.Tls;
-import io.whatnot.client.internal.peers.JdbcContext;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.client.internal.peers.JdbcPeers;
+import io.whatnot.client.internal.peers.PeersContext;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.CacheKeys;
@@ -419,7 +419,7 @@ final class StoredDataTest {
             (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded))
         };
-        JdbcContext context = new JdbcContext(
+        PeersContext context = new PeersContext(
                 task -> new Thread(task).start(), new SecureRandom(), System::nanoTime, NOPLogger.NOP_LOGGER, data);
 
         try (PeersDatabase database = new PeersDatabase()) {

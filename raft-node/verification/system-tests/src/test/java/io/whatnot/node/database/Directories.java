@@ -1,8 +1,8 @@
 package io.whatnot.node.database;
 
-import io.whatnot.client.internal.peers.JdbcContext;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.client.internal.peers.JdbcPeers;
+import io.whatnot.client.internal.peers.PeersContext;
 import io.whatnot.core.embedded.RestorableStore;
 import io.whatnot.core.wire.ClusterSecret;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ abstract class Directories {
     }
 
     JdbcDirectory open(DataSource source, String cluster, String endpoint) {
-        JdbcContext context = new JdbcContext(
+        PeersContext context = new PeersContext(
                 task -> new Thread(task).start(),
                 new SecureRandom(),
                 () -> System.nanoTime() + skippedNanos.get(),

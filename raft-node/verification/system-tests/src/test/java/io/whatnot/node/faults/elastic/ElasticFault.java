@@ -43,6 +43,8 @@ enum ElasticFault implements FaultKind {
     STANDBY_LAGS(Group.DATABASE, 8, (round, random) -> new Outages(round, random).laggingStandby()),
     TABLE_EMPTIED(Group.TABLE, 4, (round, random) -> new TableAccidents(round, random).empty()),
     TABLE_COPIED(Group.TABLE, 3, (round, random) -> new TableAccidents(round, random).copy()),
+    DIRECTORY_DELETED(Group.DIRECTORY, 6, (round, random) -> new DirectoryAccidents(round, random).delete()),
+    DIRECTORY_RESTORED(Group.DIRECTORY, 3, (round, random) -> new DirectoryAccidents(round, random).restore()),
     MINORITY_HAS_DATABASE(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).minorityHasDatabase()),
     FALSE_PROOFS(Group.LIE, 1, (round, random) -> new Partitions(round, random).falseProofs());
 
@@ -57,8 +59,14 @@ enum ElasticFault implements FaultKind {
         DATABASE,
         /** It overlaps with no other group, because only a leader that works can write a lost record again. */
         TABLE,
+        /** The same for a directory. */
+        DIRECTORY,
         /** Outside of what is promised, and so never a default. */
         LIE;
+
+        boolean losesRecord() {
+            return this == TABLE || this == DIRECTORY;
+        }
 
         @Override
         public String toString() {
@@ -103,8 +111,12 @@ enum ElasticFault implements FaultKind {
         return group == Group.DATABASE || group == Group.TABLE || this == MINORITY_HAS_DATABASE;
     }
 
+    boolean needsDirectory() {
+        return group == Group.DIRECTORY;
+    }
+
     String inflict(Round round, Random random) throws IOException, InterruptedException {
-        if (group != Group.SCALE && group != Group.KILL && group != Group.TABLE) {
+        if (group != Group.SCALE && group != Group.KILL && !group.losesRecord()) {
             round.casualties().disturbed();
         }
         if (group == Group.PAUSE || group == Group.HOST || group == Group.PARTITION) {

@@ -159,8 +159,7 @@ final class ElasticNemesis {
         for (ElasticFault.Group group : ElasticFault.Group.values()) {
             List<ElasticFault> ofGroup =
                     kinds.stream().filter(kind -> kind.group() == group).toList();
-            boolean mayOverlap =
-                    group != ElasticFault.Group.TABLE && drawn.get(0).group() != ElasticFault.Group.TABLE;
+            boolean mayOverlap = !group.losesRecord() && !drawn.get(0).group().losesRecord();
             if (mayOverlap
                     && random.nextInt(OVERLAP_ONE_IN) == 0
                     && group != drawn.get(0).group()

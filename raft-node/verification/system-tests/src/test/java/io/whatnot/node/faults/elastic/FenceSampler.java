@@ -36,9 +36,8 @@ final class FenceSampler implements AutoCloseable {
     }
 
     private synchronized void sample() {
-        FaultyDatabase database = stage.fleet().database();
         try {
-            StoredRecord record = database.record();
+            StoredRecord record = stage.fleet().record();
             List<String> voters = record.getVotersList().stream()
                     .map(voter -> voterNames.computeIfAbsent(
                             voter.getProcess(),
@@ -54,7 +53,8 @@ final class FenceSampler implements AutoCloseable {
                             record.getSerial(),
                             voters,
                             addresses.keySet(),
-                            Maps.filterValues(addresses, database::worksFor).keySet(),
+                            Maps.filterValues(addresses, stage.fleet()::reachesRecord)
+                                    .keySet(),
                             (one, other) -> stage.network().connects(address.apply(one), address.apply(other))));
         } catch (IOException | RuntimeException e) {
             stage.violated().accept("the test can read the record", e.toString());

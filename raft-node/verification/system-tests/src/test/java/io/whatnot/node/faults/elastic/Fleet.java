@@ -2,6 +2,7 @@ package io.whatnot.node.faults.elastic;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.whatnot.node.cluster.NodeProcess;
+import io.whatnot.node.raft.v1.ElasticMessages.StoredRecord;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,6 +69,20 @@ final class Fleet implements AutoCloseable {
         return Objects.requireNonNull(database, "this run has no database");
     }
 
+    /** That of Peers.directory. */
+    Path directory() {
+        return folder.resolve("peers");
+    }
+
+    /** The record in the database or the directory; empty if there is none. */
+    StoredRecord record() throws IOException {
+        return database != null ? database.record() : DirectoryAccidents.recordIn(directory());
+    }
+
+    boolean reachesRecord(String address) {
+        return database == null || database.worksFor(address);
+    }
+
     /** All processes that have not ended, the oldest first. */
     List<FaultyInstance> running() {
         return List.copyOf(running);
@@ -95,6 +110,8 @@ final class Fleet implements AutoCloseable {
                 name, endpoint, network.clientListener(address), network.raftListener(address), history.toString()));
         if (plan.usesDns()) {
             arguments.add(network.endpoint(DNS_NAME));
+        } else if (plan.usesDirectory()) {
+            arguments.add(directory().toString());
         } else if (database != null) {
             arguments.add(database.urlFor(address));
         } else {

@@ -38,7 +38,7 @@ final class InstanceProcess {
 
     private InstanceProcess() {}
 
-    /** NAME ENDPOINT CLIENT_LISTENER RAFT_LISTENER HISTORY, then DNS_NAME, or JDBC_URL, or SERVER SANDBOX MACHINE. */
+    /** NAME ENDPOINT CLIENT_LISTENER RAFT_LISTENER HISTORY, then DNS_NAME, or JDBC_URL, or DIRECTORY, or SERVER SANDBOX MACHINE. */
     public static void main(String[] arguments) throws IOException {
         String name = arguments[0];
         NamespaceManager manager = NamespaceManager.builder()
@@ -72,6 +72,9 @@ final class InstanceProcess {
         if (arguments.length > 6) {
             return new PlayedPeers(
                     arguments[5], arguments[1], new Platform.Identity(arguments[6], arguments[0], arguments[7], ""));
+        }
+        if (arguments[5].startsWith("/")) {
+            return Peers.directory(Path.of(arguments[5])).fenceAfter(FENCE);
         }
         if (!arguments[5].startsWith("jdbc:")) {
             return Peers.dns(arguments[5]).trustAfter(TRUST_AFTER);

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
  * @param threads runs each task on a thread of its own
  * @param folder for the {@link ProcessLock}
  */
-public record JdbcContext(Executor threads, RandomGenerator random, LongSupplier nanoTime, Logger log, Path folder) {
+public record PeersContext(Executor threads, RandomGenerator random, LongSupplier nanoTime, Logger log, Path folder) {
     /** Monotonic milliseconds. */
     long now() {
         return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong());
