@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * failure, after a loss of the cluster's memory, or if another client deletes the element or drops its namespace, which this creates
  * again. So watches may see that the element is deleted and added again.
  *
- * <p>No failure ends a kept element: the client keeps trying, also in a cluster that was created anew. If it can't put or watch the
+ * <p>With {@link Put#ifParentExists}, the kept element ends when its parent is gone. No other failure ends it: the client keeps trying, also in a cluster that was created anew. If it can't put or watch the
  * element for 5 s, it logs a warning, and {@link NamespaceManager#health} reports the reason until it can.
  */
 public interface KeptElement extends AutoCloseable {
@@ -39,4 +39,7 @@ public interface KeptElement extends AutoCloseable {
      * although the client may repeat it; a later call then waits for the next attempt.
      */
     CompletableFuture<Void> closeAsync();
+
+    /** Completes when the client stops putting the element: after {@link #close}, or because the parent that it requires is gone. */
+    CompletableFuture<Void> ended();
 }

@@ -2,7 +2,10 @@ package io.whatnot.client;
 
 import io.whatnot.client.LeaseRequest.LeaseTask;
 import io.whatnot.core.model.Actor;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * An election at a path: one of its candidates is the leader. Creating this object sends no request.
@@ -30,10 +33,46 @@ public interface Leadership {
      * <p>No failure ends a candidacy: the client keeps trying. If it can't join the election for 5 s, it logs a warning, and {@link
      * NamespaceManager#health} reports the reason until it can.
      */
-    Candidacy run(LeaseTask body);
+    default Candidacy run(LeaseTask body) {
+        return run("", body);
+    }
+
+    /**
+     * Like {@link #run(LeaseTask)}, with a value that the other clients see, such as this process's address.
+     *
+     * @param value up to 248 characters
+     */
+    Candidacy run(String value, LeaseTask body);
 
     /** The current leader, linearizably; empty if there is none. */
     Optional<Actor> leader() throws InterruptedException;
+
+    /**
+     * The leader, and then the candidates in the order in which they would follow it, linearizably. At most 1,000 candidates. A client is
+     * missing for a second after each of its terms.
+     */
+    List<Participant> participants() throws InterruptedException;
+
+    /** Like {@link #participants}, without blocking. */
+    CompletableFuture<List<Participant>> participantsAsync();
+
+    /**
+     * Tells a listener who leads, at first and after each change; empty while nobody does. The calls come in order, on a thread of the
+     * SDK, until you close the watch. This client need not be a candidate. Waits until the watch is in place.
+     */
+    WatchSubscription onLeader(Consumer<Optional<Participant>> listener) throws InterruptedException;
+
+    /** Like {@link #onLeader}, without blocking. */
+    WatchSubscription onLeaderInBackground(Consumer<Optional<Participant>> listener);
+
+    /**
+     * The leader or a candidate.
+     *
+     * @param client its client
+     * @param value what it has passed to {@link Leadership#run(String, LeaseTask)}; otherwise empty
+     * @param isLeader whether it leads
+     */
+    record Participant(Actor client, String value, boolean isLeader) {}
 
     /** The participation of a client in an election. */
     interface Candidacy extends AutoCloseable {

@@ -127,9 +127,10 @@ public interface Namespace {
     ClusterSemaphore semaphore(String path);
 
     /**
-     * The pool at this path, as a semaphore. The first use creates the pool with this size. An existing pool keeps its size: to
-     * change it, call {@code pool(path).resize(size)}. If the cluster loses the pool with its memory, the next use creates it
-     * again. Keep the object: the first use of each object sends an extra request.
+     * The pool at this path, as a semaphore. A use creates the pool with this size if it is missing, also under another client's lock.
+     * An existing pool keeps its size: to change it, call {@code pool(path).create(size)} or {@code resize(size)}, which also make the
+     * pool permanent. Otherwise the cluster removes it after 10 to 20 s without a claim, from feature level 16 on. So a semaphore for
+     * each user leaves nothing behind. The first use of each object sends an extra request, and so does a use after a pause.
      */
     ClusterSemaphore semaphore(String path, long size);
 
@@ -138,7 +139,8 @@ public interface Namespace {
      * all processes. If limits differ, during a deployment for example, each process gets permits by its own limit, and they count
      * for its own period.
      *
-     * @param path an element that is used for nothing else; the cluster counts the permits in its children
+     * @param path an element that is used for nothing else; the cluster counts the permits in its children. From feature
+     *     level 16 on, it is deleted when the last of them has expired
      * @param permits the limit, at least 1
      * @param period 100 ms to ten years
      */
@@ -149,6 +151,14 @@ public interface Namespace {
 
     /** Like {@link #topic(String)}, for objects. */
     <V> Topic<V> topic(String path, Codec<V> codec);
+
+    /** A number that all processes can add to. Sends no request. */
+    default ClusterCounter counter(String path) {
+        return counter(path, Put.with());
+    }
+
+    /** Like {@link #counter(String)}. Each addition is a put with these options, such as {@link Put#ifParentExists}. */
+    ClusterCounter counter(String path, Put how);
 
     /** A latch for all processes. It opens when they have counted it down this number of times; with 0 it is open. */
     ClusterLatch latch(String path, long count);
@@ -349,10 +359,23 @@ public interface Namespace {
      * @throws WhatnotException if the element can't be put; then nothing is kept
      * @throws InterruptedException if interrupted; then nothing is kept
      */
-    KeptElement keep(String path, Value value) throws InterruptedException;
+    default KeptElement keep(String path, Value value) throws InterruptedException {
+        return keep(path, value, Put.with());
+    }
+
+    /**
+     * Like {@link #keep(String, Value)}, with {@link Put#temporaryParents} or {@link Put#ifParentExists}. With the latter, the kept element
+     * {@linkplain KeptElement#ended ends} when its parent is gone.
+     */
+    KeptElement keep(String path, Value value, Put how) throws InterruptedException;
 
     /** Like {@link #keep}, without blocking. To stop, complete the future first, with {@code cancel} for example. */
-    CompletableFuture<KeptElement> keepAsync(String path, Value value);
+    default CompletableFuture<KeptElement> keepAsync(String path, Value value) {
+        return keepAsync(path, value, Put.with());
+    }
+
+    /** Like {@link #keep(String, Value, Put)}, without blocking. */
+    CompletableFuture<KeptElement> keepAsync(String path, Value value, Put how);
 
     // ---- watches
 

@@ -75,8 +75,25 @@ public interface NamespaceManager extends AutoCloseable {
      */
     void dropNamespace(String name) throws InterruptedException;
 
-    /** Whether the cluster serves this client. The first call opens the session, and reports that there is none yet. */
+    /**
+     * Whether the cluster serves this client, and has room for new elements. The first call opens the session, and reports that there is
+     * none yet.
+     */
     Health health();
+
+    /**
+     * Tells a listener of each change of the connection's state, within a quarter of a second, in order and on a thread of the SDK. The
+     * first call comes as soon as the client is {@link ConnectionState#CONNECTED}. While it has a listener, the client keeps a session open.
+     * Does not block.
+     */
+    Registration onConnection(Consumer<ConnectionState> listener);
+
+    /** A listener that was added. */
+    interface Registration extends AutoCloseable {
+        /** Removes the listener. A call that is already running completes. */
+        @Override
+        void close();
+    }
 
     /** Whether an old instance may be stopped for this one. Does not block. */
     Readiness readiness();

@@ -1,6 +1,7 @@
 package io.whatnot.client;
 
 import io.whatnot.core.model.ElementCommand.Condition;
+import io.whatnot.core.model.ElementCommand.Parents;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Revision;
 import java.time.Duration;
@@ -8,21 +9,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options for a change of an element: the lease, the owner, conditions and the ttl. Immutable; each method returns new options.
+ * Options for a change of an element: the lease, the owner, conditions, the ttl, and what happens if its parent is missing. Immutable; each method returns new options.
  *
  * <p>Conditions add up: the element must meet all of them. One that contradicts an earlier one causes an {@link
  * IllegalArgumentException}, and so does a call that gets an option which it can't obey.
  *
  * <table>
  * <caption>The options of each call, besides the lease and the owner</caption>
- * <tr><th>put<td>all
+ * <tr><th>put, counter<td>all
  * <tr><th>delete<td>the conditions, unless they ask for an absent element
- * <tr><th>registerUnique<td>the ttl and {@code ephemeral}; it always meets a condition that asks for an absent element
+ * <tr><th>registerUnique<td>the ttl, {@code ephemeral} and the options for parents; it always meets a condition that asks for an absent element
  * <tr><th>register<td>none
+ * <tr><th>keep<td>the options for parents, and no lease
  * </table>
  */
 public final class Put {
-    private static final Put PLAIN = new Put(null, null, null, Condition.NONE, false, Duration.ZERO, false);
+    private static final Put PLAIN =
+            new Put(null, null, null, Condition.NONE, false, Duration.ZERO, false, Parents.PERMANENT);
 
     private final @Nullable LeaseContext lease;
     private final @Nullable LeaseId leaseId;
@@ -31,6 +34,7 @@ public final class Put {
     private final boolean comparesWithZero;
     private final Duration ttl;
     private final boolean ephemeral;
+    private final Parents parents;
 
     private Put(
             @Nullable LeaseContext lease,
@@ -39,7 +43,8 @@ public final class Put {
             Condition condition,
             boolean comparesWithZero,
             Duration ttl,
-            boolean ephemeral) {
+            boolean ephemeral,
+            Parents parents) {
         this.lease = lease;
         this.leaseId = leaseId;
         this.owner = owner;
@@ -47,6 +52,7 @@ public final class Put {
         this.comparesWithZero = comparesWithZero;
         this.ttl = ttl;
         this.ephemeral = ephemeral;
+        this.parents = parents;
     }
 
     /** Options without a lease, conditions or a ttl. */
@@ -73,12 +79,12 @@ public final class Put {
             throw new IllegalArgumentException("the options name the leases " + leaseId + " and " + id
                     + ", but a change can name only one; check the other with Compare.held in a transaction");
         }
-        return new Put(named, id, owner, condition, comparesWithZero, ttl, ephemeral);
+        return new Put(named, id, owner, condition, comparesWithZero, ttl, ephemeral, parents);
     }
 
     /** Sets the owner of the change. It may write where this owner holds a lock. */
     public Put owner(String owner) {
-        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, ephemeral);
+        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, ephemeral, parents);
     }
 
     /** Only if the element does not exist, else ELEMENT_EXISTS. */
@@ -113,7 +119,7 @@ public final class Put {
                 one("versions", condition.ifVersion(), more.ifVersion()),
                 one("revisions", condition.ifModRevision(), more.ifModRevision()),
                 condition.ifPresent() || more.ifPresent());
-        return new Put(lease, leaseId, owner, both, comparesWithZero || isZero, ttl, ephemeral);
+        return new Put(lease, leaseId, owner, both, comparesWithZero || isZero, ttl, ephemeral, parents);
     }
 
     private static long one(String what, long earlier, long later) {
@@ -134,12 +140,47 @@ public final class Put {
                     "the ttl of an element is 0, but must be from 100 ms to ten years; for an element that"
                             + " does not expire, remove ttl");
         }
-        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, ephemeral);
+        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, ephemeral, parents);
     }
 
     /** The cluster deletes the element when this client's session ends. Such an element can't have children. */
     public Put ephemeral() {
-        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, true);
+        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, true, parents);
+    }
+
+    /**
+     * Only if the element's parent exists, else NO_SUCH_ELEMENT. Without this option a write creates missing parents, and so brings back a
+     * resource that was just deleted. Needs feature level 16.
+     */
+    public Put ifParentExists() {
+        return and(Parents.REQUIRED);
+    }
+
+    /**
+     * Creates missing parents as temporary ones, which the cluster deletes with their last child. A write to such a parent makes it
+     * permanent, unless it has this option too. Needs feature level 16.
+     */
+    public Put temporaryParents() {
+        return and(Parents.TEMPORARY);
+    }
+
+    private Put and(Parents next) {
+        if (parents != Parents.PERMANENT && parents != next) {
+            throw new IllegalArgumentException(
+                    "ifParentExists() and temporaryParents() contradict each other; to require an"
+                            + " element further up, use Compare.exists in a transaction");
+        }
+        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, ephemeral, next);
+    }
+
+    /** See {@link #ifParentExists}. */
+    public boolean requiresParent() {
+        return parents == Parents.REQUIRED;
+    }
+
+    /** See {@link #temporaryParents}. */
+    public boolean hasTemporaryParents() {
+        return parents == Parents.TEMPORARY;
     }
 
     /** See {@link #lease(LeaseContext)}; null if none was named. */

@@ -10,8 +10,8 @@ import java.util.Optional;
 public record Readiness(Optional<String> problem) {
     /**
      * Whether this instance has the cluster's data, or the cluster has all the copies that it wants without it. Once this is
-     * true it stays true, so an outage of the cluster takes no instance out of service. A client without a node is always
-     * ready.
+     * true it stays true, so an outage of the cluster takes no instance out of service. A client of servers is ready once
+     * it has had a session, so an update with wrong credentials stops; the first call opens that session.
      */
     public boolean isReady() {
         return problem.isEmpty();

@@ -89,11 +89,17 @@ public interface SubtreeCache<V> extends AutoCloseable {
         /** The revision. */
         Revision revision();
 
-        /**
-         * The values by path, in the order of paths. Unmodifiable. {@code size} and {@code get} are fast. Iteration takes O(n log
-         * n), because it sorts the values first.
-         */
+        /** The values by path, in the order of paths. Unmodifiable, and no copy. */
         Map<String, V> values();
+
+        /** The values below a path, in the order of paths. Unmodifiable. Takes time only for these values, however many others there are. */
+        Map<String, V> below(String path);
+
+        /**
+         * The value at a path with its version, for a compare-and-set; empty if there is none. If the current value can't be parsed, it is the
+         * previous one with the previous version.
+         */
+        Optional<Versioned<V>> versioned(String path);
 
         /** The paths whose current values can't be parsed, with the reasons. Takes O(n). */
         Map<String, Exception> unreadable();
@@ -104,6 +110,16 @@ public interface SubtreeCache<V> extends AutoCloseable {
          */
         SubtreeDigest digest();
     }
+
+    /**
+     * A value, and what its element had when the value was put.
+     *
+     * @param <V> the type of the parsed values
+     * @param value the value
+     * @param version see {@link Put#ifVersion}
+     * @param modRevision see {@link Put#ifModRevision}, which also notices that an element was deleted and created again
+     */
+    record Versioned<V>(V value, long version, Revision modRevision) {}
 
     /**
      * Receives changes, one call at a time, on a thread of the SDK. It may block: this delays neither the cache nor other

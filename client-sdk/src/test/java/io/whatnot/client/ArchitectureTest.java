@@ -264,8 +264,8 @@ final class ArchitectureTest {
     void theSdkAppliesNoCommandsItself() {
         noClasses()
                 .should()
-                .dependOnClassesThat()
-                .resideInAPackage("io.whatnot.core.state..")
+                .dependOnClassesThat(resideInAPackage("io.whatnot.core.state..")
+                        .and(not(resideInAPackage("io.whatnot.core.state.map")))) // a plain collection
                 .check(SDK);
     }
 

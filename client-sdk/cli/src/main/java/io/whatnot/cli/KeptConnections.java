@@ -3,6 +3,7 @@ package io.whatnot.cli;
 import io.whatnot.client.Access;
 import io.whatnot.client.Accuracy;
 import io.whatnot.client.Admin;
+import io.whatnot.client.ConnectionState;
 import io.whatnot.client.Health;
 import io.whatnot.client.Liveness;
 import io.whatnot.client.Namespace;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Clients that stay open when a command closes them, for the next command. */
@@ -50,6 +52,11 @@ final class KeptConnections implements AutoCloseable {
         @Override
         public List<NodeStatus> nodes(Duration wait) throws InterruptedException {
             return manager.nodes(wait);
+        }
+
+        @Override
+        public Registration onConnection(Consumer<ConnectionState> listener) {
+            return manager.onConnection(listener);
         }
 
         @Override

@@ -5,8 +5,10 @@ import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Durations;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Counts;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ElementCommand.Condition;
+import io.whatnot.core.model.ElementCommand.Parents;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Value;
 import java.util.concurrent.CompletableFuture;
@@ -21,26 +23,36 @@ final class Changes {
         Condition condition = how.condition();
         long ttlMillis = Durations.millis(how.ttl());
         boolean endsByItself = ttlMillis != 0 || how.isEphemeral();
+        Parents parents = parentsOf(how);
         return switch (kind) {
-            case PUT -> new ElementCommand.Put(namespace, path, value, ttlMillis, how.isEphemeral(), condition, lease);
+            case PUT ->
+                new ElementCommand.Put(
+                        namespace, path, value, ttlMillis, how.isEphemeral(), condition, lease, parents, false);
             case REGISTER -> {
-                if (endsByItself || !condition.equals(Condition.NONE)) {
-                    throw new IllegalArgumentException("register(" + path + ") has a condition, a ttl or ephemeral(),"
-                            + " but takes only a lease and an owner; use put(path, Value.NONE, options)");
+                if (endsByItself || !condition.equals(Condition.NONE) || parents != Parents.PERMANENT) {
+                    throw new IllegalArgumentException(
+                            "register(" + path + ") has a condition, a ttl, ephemeral() or an option for parents,"
+                                    + " but takes only a lease and an owner; use put(path, Value.NONE, options)");
                 }
                 yield new ElementCommand.Register(namespace, path, lease);
             }
             case REGISTER_UNIQUE -> {
                 if (!condition.equals(Condition.NONE) && !condition.ifAbsent()) {
-                    throw new IllegalArgumentException("registerUnique(" + path + ") asks for an element that exists,"
-                            + " but the child is always new; to check the parent, use a transaction with a Compare");
+                    throw new IllegalArgumentException(
+                            "registerUnique(" + path + ") asks for an element that exists,"
+                                    + " but the child is always new; to check the parent, use ifParentExists() or a transaction");
                 }
-                yield new ElementCommand.RegisterUnique(namespace, path, value, ttlMillis, how.isEphemeral(), lease);
+                yield new ElementCommand.RegisterUnique(
+                        namespace, path, value, ttlMillis, how.isEphemeral(), lease, parents);
             }
             case DELETE, DELETE_RECURSIVE -> {
                 if (endsByItself) {
                     throw new IllegalArgumentException("delete(" + path + ") has a ttl or ephemeral(), but deletes at"
                             + " once; remove the option, or put the element with it");
+                }
+                if (parents == Parents.TEMPORARY) {
+                    throw new IllegalArgumentException(
+                            "delete(" + path + ") has temporaryParents(), but creates none; remove the option");
                 }
                 // A delete fails with NO_SUCH_ELEMENT anyway, so the command has no ifPresent.
                 Condition rest = new Condition(condition.ifAbsent(), condition.ifVersion(), condition.ifModRevision());
@@ -48,6 +60,26 @@ final class Changes {
             }
             case GET -> throw new AssertionError("a get is no change");
         };
+    }
+
+    /** The command that adds to a counter. */
+    static ElementCommand addition(String namespace, AbsolutePath path, long delta, Put how, long lease) {
+        return new ElementCommand.Put(
+                namespace,
+                path,
+                Counts.valueOf(delta),
+                Durations.millis(how.ttl()),
+                how.isEphemeral(),
+                how.condition(),
+                lease,
+                parentsOf(how),
+                true);
+    }
+
+    private static Parents parentsOf(Put how) {
+        return how.requiresParent()
+                ? Parents.REQUIRED
+                : how.hasTemporaryParents() ? Parents.TEMPORARY : Parents.PERMANENT;
     }
 
     /** The cluster knows version 0 only as "absent". But a loop of compare-and-set expects the same code for every version. */

@@ -3,6 +3,7 @@ package io.whatnot.client.internal;
 import io.whatnot.client.Access;
 import io.whatnot.client.Accuracy;
 import io.whatnot.client.Admin;
+import io.whatnot.client.ConnectionState;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.Health;
 import io.whatnot.client.Liveness;
@@ -31,10 +32,12 @@ import io.whatnot.client.internal.lease.transaction.LeaseSource;
 import io.whatnot.client.internal.lease.transaction.ThreadLeases;
 import io.whatnot.client.internal.recipe.RecipeContext;
 import io.whatnot.client.internal.session.ClientSession;
+import io.whatnot.client.internal.session.ConnectionWatch;
 import io.whatnot.client.internal.session.Requests;
 import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.client.internal.watch.WatchStream;
 import io.whatnot.client.internal.wire.Founding;
+import io.whatnot.client.internal.wire.InProcessWire;
 import io.whatnot.core.embedded.ElasticNode.Condition;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.NamespaceCommand;
@@ -66,6 +69,8 @@ import org.slf4j.Logger;
 /** A client that reaches the nodes through a {@link Wire}. */
 public final class ClientManager implements NamespaceManager {
     private static final long CLOSE_MILLIS = 2_000;
+    private static final String FULL =
+            "the cluster's state is full, so it refuses new elements. Delete some, or give the nodes more heap or a higher stateBytesMax";
     /** How long to wait for the nodes to report the members. */
     private static final Duration MEMBERS_WAIT = Duration.ofSeconds(3);
 
@@ -207,7 +212,14 @@ public final class ClientManager implements NamespaceManager {
                 .map(problem -> keeper.isClosed() ? problem : explained(problem, waiting))
                 .or(view::warning)
                 .or(() -> ofOwnNode(Condition::failure).map(why -> "this instance works only as a client: " + why))
+                .or(() -> keeper.sender().isClusterFull() ? Optional.of(FULL) : Optional.empty())
                 .or(() -> Optional.ofNullable(context.problems().summary()))));
+    }
+
+    @Override
+    public Registration onConnection(Consumer<ConnectionState> listener) {
+        Objects.requireNonNull(listener, "listener must not be null");
+        return lock.get(() -> new ConnectionWatch(keeper, watches.listeners, listener));
     }
 
     /** Says why the session has a problem, if a node knows the cause. */
@@ -219,7 +231,11 @@ public final class ClientManager implements NamespaceManager {
 
     @Override
     public Readiness readiness() {
-        return new Readiness(ofOwnNode(Condition::unready));
+        if (ownNode != null || context.options().endpoints().contains(InProcessWire.ENDPOINT)) {
+            return new Readiness(ofOwnNode(Condition::unready));
+        }
+        return new Readiness(
+                lock.get(() -> keeper.hasHadSession() ? Optional.empty() : Optional.ofNullable(keeper.problem())));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.whatnot.client.internal;
 
+import io.whatnot.client.ClusterCounter;
 import io.whatnot.client.ClusterLatch;
 import io.whatnot.client.ClusterSemaphore;
 import io.whatnot.client.Codec;
@@ -225,7 +226,13 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
 
     @Override
     public RateLimiter rateLimiter(String path, int permits, Duration period) {
-        return new SharedRateLimiter(recipes, this, AbsolutePath.parse(path), permits, period);
+        return new SharedRateLimiter(recipes, requests::mayHaveLevel, this, AbsolutePath.parse(path), permits, period);
+    }
+
+    @Override
+    public ClusterCounter counter(String path, Put how) {
+        return new ClientCounter(
+                requests, name, AbsolutePath.parse(path), Objects.requireNonNull(how, "how must not be null"));
     }
 
     @Override
@@ -240,7 +247,9 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
 
     @Override
     public Leadership leadership(String path) {
-        return new Election(recipes, this, AbsolutePath.parse(path));
+        Query.Locks locks = new Query.Locks(name, AbsolutePath.parse(path), Scope.ELEMENT, Query.PAGE_MAX);
+        return new Election(
+                recipes, this, locks.path(), () -> requests.read(locks, Consistency.LINEARIZABLE, Result.Locks.class));
     }
 
     @Override
@@ -500,13 +509,13 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
     }
 
     @Override
-    public KeptElement keep(String path, Value value) throws InterruptedException {
-        return Errors.awaitOrClose(keepAsync(path, value), KeptElement::close);
+    public KeptElement keep(String path, Value value, Put how) throws InterruptedException {
+        return Errors.awaitOrClose(keepAsync(path, value, how), KeptElement::close);
     }
 
     @Override
-    public CompletableFuture<KeptElement> keepAsync(String path, Value value) {
-        return PutAgain.start(recipes, this, path, value, requests::session);
+    public CompletableFuture<KeptElement> keepAsync(String path, Value value, Put how) {
+        return PutAgain.start(recipes, this, path, value, how, requests::session);
     }
 
     // ---- watches

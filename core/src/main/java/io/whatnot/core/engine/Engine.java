@@ -153,7 +153,16 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         RequestHandler handler =
                 new RequestHandler(options.levelMax, machine, leadership, accessGate, log, link, early);
         this.controlHub = new ControlHub(
-                options.clusterName, log::clusterId, machine, handler, reader, catchUp, counters, scheduler, unread);
+                options.clusterName,
+                log::clusterId,
+                this::isFull,
+                machine,
+                handler,
+                reader,
+                catchUp,
+                counters,
+                scheduler,
+                unread);
         this.directCalls = new DirectCalls(handler, reader, catchUp, counters, scheduler);
         this.watches = watches;
         this.watchHub = new WatchHub(
@@ -188,6 +197,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 options.electionTimeoutMillis);
         this.applier = new Applier(parts, scheduler, RecoveryProgress.loggedOn(reads));
         this.view = new NodeView(parts, applier);
+    }
+
+    private boolean isFull() {
+        State state = machine.state();
+        return state.isFull() || !leadership.memory().allHaveRoomForElements(state);
     }
 
     private @Nullable AuditTrail auditTrail() {

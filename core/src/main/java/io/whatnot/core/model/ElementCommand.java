@@ -31,6 +31,16 @@ public sealed interface ElementCommand extends Command {
         }
     }
 
+    /** What a write does about the missing parents of its element. */
+    enum Parents {
+        /** Creates them. */
+        PERMANENT,
+        /** Fails with NO_SUCH_ELEMENT. */
+        REQUIRED,
+        /** Creates them until their last child is deleted. If the element is such a parent itself, it stays one. */
+        TEMPORARY
+    }
+
     /**
      * Registers the element and all its missing parents. Does nothing if the element is already registered.
      *
@@ -56,9 +66,16 @@ public sealed interface ElementCommand extends Command {
      * @param ttlMillis the child is deleted after this time without a put; 0 for never
      * @param ephemeral whether the child is deleted when this session ends
      * @param lease see {@link #lease()}; it must cover the child
+     * @param parents what happens if {@code path} is missing
      */
     record RegisterUnique(
-            String namespace, AbsolutePath path, Value value, long ttlMillis, boolean ephemeral, long lease)
+            String namespace,
+            AbsolutePath path,
+            Value value,
+            long ttlMillis,
+            boolean ephemeral,
+            long lease,
+            Parents parents)
             implements ElementCommand {
         private static final SubPath LONGEST_NAME = SubPath.of("9".repeat(19) + "-" + Integer.MAX_VALUE);
 
@@ -69,6 +86,12 @@ public sealed interface ElementCommand extends Command {
             path.resolve(LONGEST_NAME); // throws if the child's path would be too deep or too long
         }
 
+        /** Registers a child with permanent parents. */
+        public RegisterUnique(
+                String namespace, AbsolutePath path, Value value, long ttlMillis, boolean ephemeral, long lease) {
+            this(namespace, path, value, ttlMillis, ephemeral, lease, Parents.PERMANENT);
+        }
+
         /** Registers a permanent child. */
         public RegisterUnique(String namespace, AbsolutePath path, Value value, long lease) {
             this(namespace, path, value, 0, false, lease);
@@ -76,6 +99,9 @@ public sealed interface ElementCommand extends Command {
 
         @Override
         public int minLevel() {
+            if (parents != Parents.PERMANENT) {
+                return FeatureLevel.SIXTEENTH;
+            }
             if (ttlMillis != 0 || ephemeral) {
                 return FeatureLevel.FIFTEENTH;
             }
@@ -100,6 +126,8 @@ public sealed interface ElementCommand extends Command {
      * @param condition the precondition; the put fails with CONDITION_FAILED, ELEMENT_EXISTS or NO_SUCH_ELEMENT if it
      *     is not met
      * @param lease see {@link #lease()}
+     * @param parents what happens if the parent is missing
+     * @param adds whether the value is a {@linkplain Counts count}, which is added to that of the element
      */
     record Put(
             String namespace,
@@ -108,7 +136,9 @@ public sealed interface ElementCommand extends Command {
             long ttlMillis,
             boolean ephemeral,
             Condition condition,
-            long lease)
+            long lease,
+            Parents parents,
+            boolean adds)
             implements ElementCommand {
         public Put {
             Rules.namespace(namespace);
@@ -117,8 +147,23 @@ public sealed interface ElementCommand extends Command {
             checkTtl(ttlMillis);
         }
 
+        /** Replaces the value, and creates permanent parents. */
+        public Put(
+                String namespace,
+                AbsolutePath path,
+                Value value,
+                long ttlMillis,
+                boolean ephemeral,
+                Condition condition,
+                long lease) {
+            this(namespace, path, value, ttlMillis, ephemeral, condition, lease, Parents.PERMANENT, false);
+        }
+
         @Override
         public int minLevel() {
+            if (parents != Parents.PERMANENT || adds) {
+                return FeatureLevel.SIXTEENTH;
+            }
             if (value.size() > VALUE_BYTES_MAX) {
                 return FeatureLevel.TWELFTH;
             }

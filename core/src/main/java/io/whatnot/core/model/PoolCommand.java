@@ -8,6 +8,9 @@ import io.whatnot.core.annotation.Internal;
  */
 @Internal
 public sealed interface PoolCommand extends Command {
+    /** A temporary pool stays at least this long after its last use. */
+    long IDLE_MILLIS = 10_000;
+
     @Override
     default int minLevel() {
         return FeatureLevel.SEMAPHORE_POOLS;
@@ -33,13 +36,38 @@ public sealed interface PoolCommand extends Command {
      * @param prefix whether it also serves every path below that has no nearer pool
      * @param purge whether to replace an existing pool
      * @param lease see {@link PoolCommand#lease()}
+     * @param ifParentExists whether it fails with NO_SUCH_ELEMENT unless the path's parent is an element
+     * @param temporary whether the pool is removed after {@link #IDLE_MILLIS} without a claim, or up to twice that. Such a command counts
+     *     as a claim: no lock stops it, and it leaves an existing pool as it is. Any other creation or a resize makes the pool permanent
      */
-    record Create(String namespace, AbsolutePath path, long size, boolean prefix, boolean purge, long lease)
+    record Create(
+            String namespace,
+            AbsolutePath path,
+            long size,
+            boolean prefix,
+            boolean purge,
+            long lease,
+            boolean ifParentExists,
+            boolean temporary)
             implements PoolCommand {
         public Create {
             Rules.namespace(namespace);
             Rules.between("size of the pool", size, 1, Target.SLOTS_MAX);
             Rules.notNegative("lease", lease);
+            if (temporary && (prefix || purge || lease != 0)) {
+                throw new IllegalArgumentException(
+                        "a temporary pool can't serve a prefix, purge another pool or name a lease; create a permanent one");
+            }
+        }
+
+        /** Creates a permanent pool, whether or not its parent exists. */
+        public Create(String namespace, AbsolutePath path, long size, boolean prefix, boolean purge, long lease) {
+            this(namespace, path, size, prefix, purge, lease, false, false);
+        }
+
+        @Override
+        public int minLevel() {
+            return ifParentExists || temporary ? FeatureLevel.SIXTEENTH : FeatureLevel.SEMAPHORE_POOLS;
         }
     }
 

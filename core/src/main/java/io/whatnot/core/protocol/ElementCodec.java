@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.Key;
+import io.whatnot.core.model.UnsupportedException;
 import io.whatnot.core.protocol.v1.V1;
 
 /** Encodes and decodes element commands, for requests and transactions. */
@@ -26,7 +27,8 @@ final class ElementCodec {
                 .setValue(CommonCodec.encode(unique.value()))
                 .setTtl(unique.ttlMillis())
                 .setEphemeral(unique.ephemeral())
-                .setLease(unique.lease());
+                .setLease(unique.lease())
+                .setParents(encode(unique.parents()));
     }
 
     static V1.Put.Builder encode(ElementCommand.Put put) {
@@ -36,10 +38,30 @@ final class ElementCodec {
                 .setValue(CommonCodec.encode(put.value()))
                 .setTtl(put.ttlMillis())
                 .setEphemeral(put.ephemeral())
-                .setLease(put.lease());
+                .setLease(put.lease())
+                .setParents(encode(put.parents()))
+                .setAdd(put.adds());
         return put.condition().equals(ElementCommand.Condition.NONE)
                 ? message
                 : message.setCondition(encode(put.condition()));
+    }
+
+    private static V1.Parents encode(ElementCommand.Parents parents) {
+        return switch (parents) {
+            case PERMANENT -> V1.Parents.PARENTS_PERMANENT;
+            case REQUIRED -> V1.Parents.PARENTS_REQUIRED;
+            case TEMPORARY -> V1.Parents.PARENTS_TEMPORARY;
+        };
+    }
+
+    private static ElementCommand.Parents decode(V1.Parents parents) {
+        return switch (parents) {
+            case PARENTS_PERMANENT -> ElementCommand.Parents.PERMANENT;
+            case PARENTS_REQUIRED -> ElementCommand.Parents.REQUIRED;
+            case PARENTS_TEMPORARY -> ElementCommand.Parents.TEMPORARY;
+            case UNRECOGNIZED ->
+                throw new UnsupportedException("this node does not know that kind of parents; upgrade it");
+        };
     }
 
     static V1.PutKey.Builder encode(ElementCommand.PutKey put) {
@@ -82,7 +104,8 @@ final class ElementCodec {
                 CommonCodec.decode(known(unique.getValue())),
                 unique.getTtl(),
                 unique.getEphemeral(),
-                unique.getLease());
+                unique.getLease(),
+                decode(unique.getParents()));
     }
 
     static ElementCommand.PutKey decode(V1.PutKey message) {
@@ -100,7 +123,9 @@ final class ElementCodec {
                 put.getTtl(),
                 put.getEphemeral(),
                 decode(put.getCondition()),
-                put.getLease());
+                put.getLease(),
+                decode(put.getParents()),
+                put.getAdd());
     }
 
     static ElementCommand.Delete decode(V1.Delete message, String namespace) {

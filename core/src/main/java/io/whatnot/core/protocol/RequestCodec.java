@@ -230,6 +230,8 @@ public final class RequestCodec {
                         .setSize(create.size())
                         .setPrefix(create.prefix())
                         .setPurge(create.purge())
+                        .setIfParentExists(create.ifParentExists())
+                        .setTemporary(create.temporary())
                         .setLease(create.lease()));
             case PoolCommand.Resize resize ->
                 message.setResizePool(V1.ResizePool.newBuilder()
@@ -382,7 +384,9 @@ public final class RequestCodec {
                         create.getSize(),
                         create.getPrefix(),
                         create.getPurge(),
-                        create.getLease());
+                        create.getLease(),
+                        create.getIfParentExists(),
+                        create.getTemporary());
             }
             case RESIZE_POOL -> {
                 V1.ResizePool resize = known(message.getResizePool());

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param kind what expires
  * @param session the session of a SESSION, LEASE or WAIT deadline; otherwise 0
  * @param sequence the sequence of the lease or waiting request, or the id of the key lease; otherwise 0
- * @param namespace the namespace of the element, sweep or key lease; otherwise empty
- * @param path the path of the element or sweep; otherwise null
+ * @param namespace the namespace of the element, sweep, key lease or pool; otherwise empty
+ * @param path the path of the element, sweep or pool; otherwise null
  */
 public record Deadline(
         long atMillis,
@@ -32,7 +32,8 @@ public record Deadline(
         RECOVERY,
         WAIT,
         SWEEP,
-        KEY_LEASE
+        KEY_LEASE,
+        POOL
     }
 
     public static Deadline ofSession(long atMillis, long session) {
@@ -63,9 +64,13 @@ public record Deadline(
         return new Deadline(atMillis, Kind.KEY_LEASE, 0, lease, namespace, null);
     }
 
-    /** Whether firing takes a revision in any case. A sweep and a key lease take one only if they delete something. */
+    public static Deadline ofPool(long atMillis, String namespace, AbsolutePath path) {
+        return new Deadline(atMillis, Kind.POOL, 0, 0, namespace, path);
+    }
+
+    /** Whether firing takes a revision in any case. A sweep, a key lease and a pool take one only if they delete something. */
     public boolean takesRevision() {
-        return kind != Kind.SWEEP && kind != Kind.KEY_LEASE;
+        return kind != Kind.SWEEP && kind != Kind.KEY_LEASE && kind != Kind.POOL;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.whatnot.core.model.Blocker;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.ElementCommand.Parents;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
@@ -20,6 +21,7 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.SubPath;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -128,8 +130,8 @@ final class ReferenceElements {
             ReferenceElement after = new ReferenceElement(
                     before.namespace(),
                     before.path(),
-                    Value.NONE,
-                    2,
+                    before.value(),
+                    before.version() + 1,
                     before.createRevision(),
                     model.revision(),
                     actor,
@@ -138,7 +140,7 @@ final class ReferenceElements {
                     0);
             all.remove(before);
             all.add(after);
-            model.event(after, Change.EDITED, Cause.REQUEST, actor, Value.NONE, Value.NONE);
+            model.event(after, Change.EDITED, Cause.REQUEST, actor, before.value(), before.value());
         }
         missing.forEach(path -> add(register.namespace(), path, Value.NONE, actor));
         return new Result.Done(new Revision(model.revision));
@@ -156,6 +158,9 @@ final class ReferenceElements {
             return refused(ErrorCode.RESOURCE_EXHAUSTED);
         }
         List<AbsolutePath> missing = missing(namespace, path);
+        if (lacksParent(unique.parents(), namespace, path)) {
+            return refused(ErrorCode.NO_SUCH_ELEMENT);
+        }
         Refused refused = refuseWrite(request, unique, path, missing);
         if (refused == null && unique.ephemeral()) {
             refused = refuseEphemeral(request.session(), null);
@@ -166,7 +171,8 @@ final class ReferenceElements {
         model.namespaces.createIfMissing(namespace);
         missing.stream()
                 .filter(parent -> !parent.equals(path))
-                .forEach(parent -> add(namespace, parent, Value.NONE, actor));
+                .forEach(parent -> add(
+                        namespace, parent, Value.NONE, unique.parents() == Parents.TEMPORARY ? Actor.CLUSTER : actor));
         ReferenceElement child = new ReferenceElement(
                 namespace,
                 path,
@@ -190,6 +196,9 @@ final class ReferenceElements {
             return refused(ErrorCode.RESOURCE_EXHAUSTED);
         }
         List<AbsolutePath> missing = missing(namespace, path);
+        if (lacksParent(put.parents(), namespace, path)) {
+            return refused(ErrorCode.NO_SUCH_ELEMENT);
+        }
         Refused refused = refuseWrite(request, put, path, missing);
         if (refused == null) {
             refused = refuseUnless(put.condition(), present(namespace, path));
@@ -207,20 +216,31 @@ final class ReferenceElements {
         if (refused != null) {
             return refused;
         }
+        Value value = put.adds() ? sum(find(namespace, path), put.value()) : put.value();
+        if (value == null) {
+            return refused(ErrorCode.INVALID_ARGUMENT);
+        }
+        if (value.size() > model.limits.valueBytesMax()) {
+            return refused(ErrorCode.RESOURCE_EXHAUSTED);
+        }
+        boolean isTemporary = put.parents() == Parents.TEMPORARY;
         model.namespaces.createIfMissing(namespace);
         missing.stream()
                 .filter(parent -> !parent.equals(path))
-                .forEach(parent ->
-                        add(namespace, parent, Value.NONE, makesTemporaryParents(put) ? Actor.CLUSTER : actor));
+                .forEach(parent -> add(
+                        namespace,
+                        parent,
+                        Value.NONE,
+                        isTemporary || makesTemporaryParents(put) ? Actor.CLUSTER : actor));
         ReferenceElement before = find(namespace, path);
         ReferenceElement after = new ReferenceElement(
                 namespace,
                 path,
-                put.value(),
+                value,
                 before == null ? 1 : before.version() + 1,
                 before == null ? model.revision() : before.createRevision(),
                 model.revision(),
-                actor,
+                isTemporary && before != null && isTemporary(before) ? Actor.CLUSTER : actor,
                 put.ttlMillis(),
                 put.ttlMillis() == 0 ? 0 : model.now + put.ttlMillis(),
                 put.ephemeral() ? request.session() : 0);
@@ -234,6 +254,27 @@ final class ReferenceElements {
                 after.value(),
                 before == null ? null : before.value());
         return new Result.Written(new Revision(model.revision), after.version());
+    }
+
+    boolean lacksParent(Parents parents, String namespace, AbsolutePath path) {
+        return parents == Parents.REQUIRED
+                && !path.isRoot()
+                && present(namespace, path.parent().orElseThrow()) == null;
+    }
+
+    private static @Nullable Value sum(@Nullable ReferenceElement element, Value more) {
+        BigInteger sum = BigInteger.ZERO;
+        for (Value each : List.of(element == null ? Value.NONE : element.value(), more)) {
+            if (!each.equals(Value.NONE) && !each.text().matches("-?[0-9]{1,19}")) {
+                return null;
+            }
+            BigInteger number = each.equals(Value.NONE) ? BigInteger.ZERO : new BigInteger(each.text());
+            sum = sum.add(number);
+            if (number.bitLength() > 63 || sum.bitLength() > 63) {
+                return null;
+            }
+        }
+        return Value.of(sum.toString());
     }
 
     private Result delete(Request request, ElementCommand.Delete delete, Actor actor) {
@@ -268,12 +309,12 @@ final class ReferenceElements {
     /** An element's ttl has run out, or its session has ended. */
     void end(ReferenceElement element, Cause cause) {
         delete(element.namespace(), element.path(), cause, element.actor());
-        if (isMessage(element.path(), element.ttlMillis())) {
+        if (model.level() >= 16 || isMessage(element.path(), element.ttlMillis())) {
             deleteTemporaryParents(element.namespace(), element.path(), cause);
         }
     }
 
-    private void deleteTemporaryParents(String namespace, AbsolutePath deleted, Cause cause) {
+    void deleteTemporaryParents(String namespace, AbsolutePath deleted, Cause cause) {
         ReferenceElement parent = closest(namespace, deleted);
         while (isTemporary(parent) && below(namespace, parent.path()).isEmpty()) {
             delete(namespace, parent.path(), cause, Actor.CLUSTER);

@@ -390,6 +390,7 @@ final class ReferenceLocks {
     void end(ReferenceLease lease, Cause cause) {
         leases.remove(lease);
         graph = null;
+        model.pools.released(lease);
         model.recovery.leaseEnded(lease.id(), cause);
         model.event(lease, Change.UNLOCKED, cause);
     }

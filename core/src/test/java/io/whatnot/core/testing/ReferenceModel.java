@@ -100,7 +100,7 @@ public final class ReferenceModel {
         }
         for (List<Due> due = due(); !due.isEmpty(); due = due()) {
             begin();
-            if (due.get(0).kind != Kind.SWEEP) {
+            if (due.get(0).kind != Kind.SWEEP && due.get(0).kind != Kind.POOL) {
                 revision();
             }
             due.get(0).fire.run();
@@ -126,7 +126,8 @@ public final class ReferenceModel {
         ELEMENT,
         RECOVERY,
         WAIT,
-        SWEEP
+        SWEEP,
+        POOL
     }
 
     private record Due(long atMillis, Kind kind, LeaseId id, String namespace, AbsolutePath path, Runnable fire) {
@@ -196,6 +197,9 @@ public final class ReferenceModel {
                         () -> pruning.sweep(policy)));
             }
         }
+        pools.checks.keySet().retainAll(pools.all);
+        pools.checks.forEach((pool, at) -> due.add(
+                new Due(at, Kind.POOL, new LeaseId(0, 0), pool.namespace(), pool.path(), () -> pools.check(pool))));
         due.removeIf(one -> one.atMillis > now);
         due.sort(Due.ORDER);
         return due;
@@ -272,6 +276,9 @@ public final class ReferenceModel {
         if (command instanceof ElementCommand.Put put && put.condition().ifPresent() && level() < 2) {
             return refused(ErrorCode.UNSUPPORTED);
         }
+        if (choosesParentsOrAdds(command) && level() < 16) {
+            return refuseAbove();
+        }
         if (registersPassingChild(command) && level() < 15) {
             return refuseAbove();
         }
@@ -317,6 +324,19 @@ public final class ReferenceModel {
             return execute(session, admin);
         }
         throw new AssertionError(command);
+    }
+
+    private static boolean choosesParentsOrAdds(Command command) {
+        return switch (command) {
+            case ElementCommand.Put put -> put.adds() || put.parents() != ElementCommand.Parents.PERMANENT;
+            case ElementCommand.RegisterUnique unique -> unique.parents() != ElementCommand.Parents.PERMANENT;
+            case PoolCommand.Create create -> create.temporary() || create.ifParentExists();
+            case Transaction transaction ->
+                Stream.concat(transaction.then().stream(), transaction.otherwise().stream())
+                        .anyMatch(each -> each instanceof Transaction.Operation.Change change
+                                && choosesParentsOrAdds(change.command()));
+            default -> false;
+        };
     }
 
     private static boolean registersPassingChild(Command command) {

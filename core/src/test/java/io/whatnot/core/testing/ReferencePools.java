@@ -5,6 +5,7 @@ import static io.whatnot.core.testing.ReferenceModel.refused;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Blocker;
 import io.whatnot.core.model.Cause;
+import io.whatnot.core.model.ElementCommand.Parents;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.PoolCommand;
@@ -17,8 +18,12 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +32,11 @@ final class ReferencePools {
     private static final long EVENT_BYTES = 128;
 
     final List<Pool> all = new ArrayList<>();
+
+    /** When the temporary pools are checked next, and those that were used since their last check. */
+    final Map<Pool, Long> checks = new HashMap<>();
+
+    private final Set<Pool> used = new HashSet<>();
     private final ReferenceModel model;
 
     ReferencePools(ReferenceModel model) {
@@ -168,7 +178,14 @@ final class ReferencePools {
                     ? model.namespaces.refuseUse(namespace)
                     : refused(ErrorCode.NO_SUCH_NAMESPACE);
         }
-        if (refused == null) {
+        PoolCommand.Create creation = command instanceof PoolCommand.Create create ? create : null;
+        if (refused == null
+                && creation != null
+                && creation.ifParentExists()
+                && model.elements.lacksParent(Parents.REQUIRED, namespace, command.path())) {
+            refused = refused(ErrorCode.NO_SUCH_ELEMENT);
+        }
+        if (refused == null && (creation == null || !creation.temporary())) {
             refused = model.elements.refuseMutation(request, namespace, command.lease(), List.of(target));
         }
         if (refused != null) {
@@ -184,7 +201,11 @@ final class ReferencePools {
     }
 
     private Result create(PoolCommand.Create create, @Nullable Pool before) {
-        if (before != null && !create.purge()) {
+        if (before != null && create.temporary()) {
+            used.add(before);
+            return new Result.Done(new Revision(model.revision));
+        }
+        if (before != null && !create.purge() && !checks.containsKey(before)) {
             return refused(ErrorCode.POOL_EXISTS);
         }
         if (create.purge() && endsTooMany(create.namespace(), create.path())) {
@@ -198,7 +219,25 @@ final class ReferencePools {
         if (create.purge()) {
             endClaims(create.namespace(), create.path());
         }
-        return set(new Pool(create.namespace(), create.path(), create.size(), create.prefix()));
+        return set(new Pool(create.namespace(), create.path(), create.size(), create.prefix()), create.temporary());
+    }
+
+    void released(ReferenceLease lease) {
+        AbsolutePath pool = lease.targets().get(0).pool();
+        if (pool != null) {
+            used.add(at(lease.namespace(), pool));
+        }
+    }
+
+    void check(Pool pool) {
+        if (used.remove(pool)
+                || !claims(pool.namespace, pool.path).isEmpty()
+                || !queue(pool.namespace, pool.path).isEmpty()) {
+            checks.put(pool, model.now + 10_000);
+        } else {
+            model.revision();
+            all.remove(pool);
+        }
     }
 
     private long count(String namespace) {
@@ -206,14 +245,16 @@ final class ReferencePools {
     }
 
     private Result resize(PoolCommand.Resize resize, Pool before) {
-        if (resize.size() == before.size) {
+        if (resize.size() == before.size && !checks.containsKey(before)) {
             return new Result.Done(new Revision(model.revision));
         }
         model.revision();
-        return set(new Pool(before.namespace, before.path, resize.size(), before.prefix));
+        return set(new Pool(before.namespace, before.path, resize.size(), before.prefix), false);
     }
 
-    private Result set(Pool pool) {
+    private Result set(Pool pool, boolean isTemporary) {
+        used.remove(pool);
+        checks.compute(pool, (_, _) -> isTemporary ? model.now + 10_000 : null);
         all.removeIf(other -> other.namespace.equals(pool.namespace) && other.path.equals(pool.path));
         all.add(pool);
         all.sort(Pool.ORDER);

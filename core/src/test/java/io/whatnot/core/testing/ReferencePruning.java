@@ -281,6 +281,9 @@ final class ReferencePruning {
             model.elements.all.remove(gone);
             model.event(gone, Change.PRUNED, Cause.EXPIRED, Actor.CLUSTER, null, gone.value());
         }
+        if (model.level() >= 16 && !found.isEmpty() && model.elements.find(policy.namespace, policy.path) == null) {
+            model.elements.deleteTemporaryParents(policy.namespace, policy.path, Cause.EXPIRED);
+        }
         put(
                 isDone
                         ? next(policy, Math.max(earliest, model.now + policy.idleAfterMillis / 16), null, 0)

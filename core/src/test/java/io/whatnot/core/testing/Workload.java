@@ -428,8 +428,18 @@ public final class Workload {
                         alphabet.label());
             case CREATE_POOL -> {
                 Place place = place(client);
-                yield new PoolCommand.Create(
-                        place.namespace, place.path, alphabet.poolSize(), oneIn(2), oneIn(6), place.lease);
+                yield oneIn(4)
+                        ? new PoolCommand.Create(
+                                place.namespace, place.path, alphabet.poolSize(), false, false, 0, oneIn(4), true)
+                        : new PoolCommand.Create(
+                                place.namespace,
+                                place.path,
+                                alphabet.poolSize(),
+                                oneIn(2),
+                                oneIn(6),
+                                place.lease,
+                                oneIn(8),
+                                false);
             }
             case RESIZE_POOL -> {
                 Place place = place(client);
@@ -514,18 +524,30 @@ public final class Workload {
                 oneIn(3) ? Value.NONE : alphabet.value(limits.valueBytesMax()),
                 oneIn(4) ? alphabet.ttlMillis(ElementCommand.TTL_MILLIS_MAX) : 0,
                 oneIn(4),
-                place.lease);
+                place.lease,
+                parents());
+    }
+
+    private ElementCommand.Parents parents() {
+        return oneIn(4)
+                ? oneIn(3) ? ElementCommand.Parents.REQUIRED : ElementCommand.Parents.TEMPORARY
+                : ElementCommand.Parents.PERMANENT;
     }
 
     private ElementCommand put(Place place) {
+        boolean adds = oneIn(10);
         return new ElementCommand.Put(
                 place.namespace,
                 place.path,
-                alphabet.value(limits.valueBytesMax()),
+                adds && !oneIn(8)
+                        ? Value.of(Long.toString(oneIn(4) ? Long.MAX_VALUE : random.nextInt(-9, 10)))
+                        : alphabet.value(limits.valueBytesMax()),
                 oneIn(3) ? alphabet.ttlMillis(ElementCommand.TTL_MILLIS_MAX) : 0,
                 oneIn(4),
                 oneIn(8) ? Condition.PRESENT : condition(oneIn(4)),
-                place.lease);
+                place.lease,
+                parents(),
+                adds);
     }
 
     private ElementCommand delete(Place place) {

@@ -57,7 +57,7 @@ public final class Progress implements AutoCloseable {
     }
 
     /** The JDK can't tell this of a single stream. JLine starts a process for it, so short commands never ask. */
-    private static boolean isTerminal(SystemStream stream) {
+    public static boolean isTerminal(SystemStream stream) {
         try {
             return TerminalProvider.load("exec").isSystemStream(stream);
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.whatnot.cli.locks;
 
 import io.whatnot.cli.command.ConnectedCommand;
 import io.whatnot.cli.command.ReadOptions;
+import io.whatnot.cli.io.Progress;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Blocker;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jline.terminal.spi.SystemStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "top",
         mixinStandardHelpOptions = true,
         description =
-                "Shows the locks with the longest queues of a namespace, or below a path, and updates them each second, until interrupted.")
+                "Shows the locks with the longest queues of a namespace, or below a path, and updates them each second, until interrupted. Into a file or a pipe, it prints them once.")
 public final class TopCommand extends ConnectedCommand {
     private static final int LINES = 20;
     private static final long PAUSE_MILLIS = 1_000;
@@ -53,6 +55,7 @@ public final class TopCommand extends ConnectedCommand {
 
     @Override
     public Integer call() throws InterruptedException {
+        once = once || !Progress.isTerminal(SystemStream.Output);
         try (NamespaceManager manager = connection().open()) {
             Namespace namespace = connection().namespace(manager);
             while (true) {

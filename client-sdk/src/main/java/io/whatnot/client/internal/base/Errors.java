@@ -53,8 +53,8 @@ public final class Errors {
                 ? of(new Refused(
                         refused.code(),
                         refused.message()
-                                + ". This client holds the lock, but for another thread or owner: name the lease, as in"
-                                + " Put.with().lease(lease)",
+                                + ". This client holds the lock, but for another thread or owner. If the call takes options,"
+                                + " name the lease, as in Put.with().lease(lease); otherwise release the lock first",
                         refused.detail()))
                 : of(refused);
     }
@@ -103,6 +103,19 @@ public final class Errors {
             return reason(ended.cause());
         }
         return refused.code() == ErrorCode.SESSION_EXPIRED ? LossReason.SESSION_ENDED : LossReason.EXPIRED;
+    }
+
+    /** The reason with its meaning. */
+    public static String explain(LossReason why) {
+        return why + ", "
+                + switch (why) {
+                    case UNPROVEN ->
+                        "the cluster did not confirm it in time, as after a network failure or a long pause of this process";
+                    case EXPIRED -> "its ttl has passed";
+                    case SESSION_ENDED -> "the client's session has ended";
+                    case REVOKED -> "an operator has ended it";
+                    case MEMORY_LOST -> "the cluster has lost its memory";
+                };
     }
 
     private static LossReason reason(Cause cause) {

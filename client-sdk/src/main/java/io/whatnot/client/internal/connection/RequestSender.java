@@ -83,7 +83,8 @@ public final class RequestSender {
     /** The most targets that the cluster allows a session. */
     private int ownedMax = IdleLimits.SESSION_TARGETS_MAX;
 
-    private int featureLevel;
+    private int featureLevel = -1;
+    private boolean isFull;
 
     /** As the last frame has reported it, and when that came. */
     private long recoveryLeftMillis;
@@ -270,6 +271,7 @@ public final class RequestSender {
             }
             ownedMax = frame.getOwnedMax() == 0 ? IdleLimits.SESSION_TARGETS_MAX : frame.getOwnedMax();
             featureLevel = frame.getFeatureLevel();
+            isFull = frame.getFull();
             listener.epochSeen(epoch);
             for (V1.Answer answer : frame.getAnswersList()) {
                 PendingCall call = from.remove(answer.getId());
@@ -492,7 +494,16 @@ public final class RequestSender {
         return ownedMax;
     }
 
-    /** The cluster's feature level, as the connected node has last reported it; 0 if that node is of release 0.7. */
+    /** Whether the cluster refuses new elements, as the connected node has last reported. */
+    public boolean isClusterFull() {
+        return isFull;
+    }
+
+    public boolean isConnected() {
+        return connections.open() != null;
+    }
+
+    /** The cluster's feature level, as the connected node has last reported it; 0 if that node is of release 0.7, and -1 before the first reply. */
     public int featureLevel() {
         return featureLevel;
     }

@@ -5,6 +5,7 @@ import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.internal.base.ClientContext;
+import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.callback.ClientFuture;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.ReadableDuration;
@@ -165,7 +166,8 @@ public abstract class HeldLease implements LeaseContext {
                             this,
                             body,
                             why -> lostException(
-                                    why, "the lease on " + targets() + " was lost during the work: " + why));
+                                    why,
+                                    "the lease on " + targets() + " was lost during the work: " + Errors.explain(why)));
         });
     }
 

@@ -57,21 +57,22 @@ final class Candidate implements Candidacy {
     /** Null unless the body runs, which it may still do in the state CLOSED. */
     private @Nullable Term term;
 
-    private Candidate(RecipeContext recipes, Namespace namespace, AbsolutePath path, LeaseTask body) {
+    private Candidate(RecipeContext recipes, Namespace namespace, AbsolutePath path, String label, LeaseTask body) {
         this.context = recipes.client;
         this.lock = context.lock();
         this.log = context.logger(Election.class);
         this.threads = recipes.threads;
         this.path = path;
         this.request = ClientLeaseRequest.awaitingRelease(namespace.lease(path.toString()))
-                .label("leader");
+                .label(label);
         this.body = body;
         this.retries = new Retries(context, log, "the candidacy at " + path + " in " + namespace.name(), this::stand);
     }
 
-    static Candidate start(RecipeContext recipes, Namespace namespace, AbsolutePath path, LeaseTask body) {
+    static Candidate start(
+            RecipeContext recipes, Namespace namespace, AbsolutePath path, String label, LeaseTask body) {
         return recipes.client.lock().get(() -> {
-            Candidate candidate = new Candidate(recipes, namespace, path, body);
+            Candidate candidate = new Candidate(recipes, namespace, path, label, body);
             candidate.stand();
             return candidate;
         });

@@ -6,19 +6,24 @@ import io.whatnot.client.Op;
 import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * The permits that the cluster has granted in the last period, counted in children of the element at the path. The
  * cluster deletes each child one period after it was put, so only the cluster's clock matters. Every grant also puts
- * the parent element, on the condition that it has not changed since the children were counted.
+ * the parent element, on the condition that it has not changed since the children were counted. The parent is temporary, so an idle limiter
+ * leaves nothing behind.
  */
-record GrantedPermits(Namespace namespace, String path, int limit, Duration period) {
+record GrantedPermits(IntPredicate mayHaveLevel, Namespace namespace, String path, int limit, Duration period) {
     /** A child collects permits up to about {@code limit / CHILDREN}, which keeps the number of children small. */
     private static final int CHILDREN = 50;
 
@@ -27,9 +32,10 @@ record GrantedPermits(Namespace namespace, String path, int limit, Duration peri
      *
      * @param free how many permits may be granted
      * @param version of the element, 0 if there is none
+     * @param changed the revision of the element, whose versions begin anew after each pause
      * @param newest the child that was put last
      */
-    record Count(long free, long version, Optional<ElementView> newest) {}
+    record Count(long free, long version, Revision changed, Optional<ElementView> newest) {}
 
     /** Identifies a limit within a client. */
     record Key(String namespace, String path, int limit, Duration period) {}
@@ -45,6 +51,7 @@ record GrantedPermits(Namespace namespace, String path, int limit, Duration peri
         return new Count(
                 limit - children.stream().mapToLong(this::permits).sum(),
                 element.map(ElementView::version).orElse(0L),
+                element.map(ElementView::modRevision).orElse(Revision.NONE),
                 children.stream().max(Comparator.comparing(ElementView::modRevision)));
     }
 
@@ -79,17 +86,19 @@ record GrantedPermits(Namespace namespace, String path, int limit, Duration peri
                 child -> permits(child) < limit / CHILDREN && child.ttlMillis() == period.toMillis());
         String child = open.map(element -> element.path().toString()).orElse(path + "/" + (count.version + 1));
         long sum = permits + open.map(this::permits).orElse(0L);
+        Put how = mayHaveLevel.test(FeatureLevel.SIXTEENTH) ? lease.temporaryParents() : lease;
         try {
             return namespace
                     .transact()
-                    .when(Compare.version(path, count.version))
+                    .when(Compare.modRevision(path, count.changed))
                     .then(
-                            Op.put(path, Value.of(limit + " in " + ReadableDuration.of(period)), lease),
-                            Op.put(child, Value.of(Long.toString(sum)), lease.ttl(period)))
+                            Op.put(child, Value.of(Long.toString(sum)), how.ttl(period)),
+                            Op.put(path, Value.of(limit + " in " + ReadableDuration.of(period)), how))
                     .commit()
                     .succeeded();
         } catch (WhatnotException e) {
-            if (!isConflict(e)) {
+            boolean hasLostLevel = how.hasTemporaryParents() && !mayHaveLevel.test(FeatureLevel.SIXTEENTH);
+            if (!isConflict(e) && !(e.code() == ErrorCode.UNSUPPORTED && hasLostLevel)) {
                 throw e;
             }
             return false;

@@ -11,7 +11,9 @@ import io.whatnot.client.internal.callback.ClientFuture;
 import io.whatnot.client.internal.watch.ClosableListener;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Change;
+import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
@@ -27,7 +29,7 @@ import org.slf4j.Logger;
 /**
  * Puts an ephemeral element, and puts it again whenever a watch reports its deletion or missed events. This covers
  * ended sessions, deletion by other clients, and a cluster that lost its state or was created anew. After the first put
- * it never gives up: it repeats a put that fails, and replaces a watch that ends. Many elements share their
+ * it gives up only if a parent that it requires is gone: it repeats a put that fails, and replaces a watch that ends. Many elements share their
  * watch: see {@link KeptWatches}. Guarded by the client lock.
  */
 public final class PutAgain implements KeptElement {
@@ -49,11 +51,13 @@ public final class PutAgain implements KeptElement {
     private final ClientLock lock;
     private final Logger log;
     private final KeptWatches sharing;
+    private final Put how;
     private final String description;
     private final Retries puts;
     private final Retries watches;
     private final KeptDeletion deletion;
     private final CompletableFuture<KeptElement> started = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private State state = State.IDLE;
     private Value value;
@@ -63,7 +67,17 @@ public final class PutAgain implements KeptElement {
     /** Completes with the next put that is sent. */
     private CompletableFuture<Void> nextPut = new CompletableFuture<>();
 
-    private PutAgain(RecipeContext recipes, Namespace namespace, String path, Value value, LongSupplier session) {
+    private PutAgain(
+            RecipeContext recipes, Namespace namespace, String path, Value value, Put how, LongSupplier session) {
+        if (how.leaseId() != null
+                || how.owner() != null
+                || !how.ttl().isZero()
+                || !how.condition().equals(ElementCommand.Condition.NONE)) {
+            throw new IllegalArgumentException(
+                    "keep(" + path + ") has a lease, an owner, a ttl or a condition, but takes only"
+                            + " ifParentExists() or temporaryParents(); use a put for the others");
+        }
+        this.how = how.ephemeral();
         this.context = recipes.client;
         this.sharing = recipes.keptWatches;
         this.lock = context.lock();
@@ -84,9 +98,9 @@ public final class PutAgain implements KeptElement {
      * @param session gives the id of the client's session, under the lock
      */
     public static CompletableFuture<KeptElement> start(
-            RecipeContext recipes, Namespace namespace, String path, Value value, LongSupplier session) {
+            RecipeContext recipes, Namespace namespace, String path, Value value, Put how, LongSupplier session) {
         ClientContext context = recipes.client;
-        PutAgain kept = context.lock().get(() -> new PutAgain(recipes, namespace, path, value, session));
+        PutAgain kept = context.lock().get(() -> new PutAgain(recipes, namespace, path, value, how, session));
         context.lock().run(() -> recipes.keptWatches.add(kept));
         return ClientFuture.of(kept.started, context.callbacks(), kept::close, _ -> kept.close());
     }
@@ -189,8 +203,7 @@ public final class PutAgain implements KeptElement {
                 CompletableFuture<Void> confirmed = nextPut;
                 nextPut = new CompletableFuture<>();
                 CompletableFuture.completedFuture(value) // turns an exception of putAsync into a failed put
-                        .thenCompose(sent -> namespace.putAsync(
-                                path.toString(), sent, Put.with().ephemeral()))
+                        .thenCompose(sent -> namespace.putAsync(path.toString(), sent, how))
                         .whenComplete((result, failure) -> lock.run(() -> answered(confirmed, result, cause(failure))));
             }
             case PUTTING -> state = State.OUTDATED;
@@ -216,6 +229,8 @@ public final class PutAgain implements KeptElement {
             lock.later(() -> started.complete(this));
         } else if (!hasStarted) {
             failToStart(failure);
+        } else if (failure instanceof WhatnotException refused && refused.code() == ErrorCode.NO_SUCH_ELEMENT) {
+            close();
         } else {
             puts.failed(failure.getMessage());
         }
@@ -235,6 +250,11 @@ public final class PutAgain implements KeptElement {
         return ClientFuture.of(end(), context.callbacks());
     }
 
+    @Override
+    public CompletableFuture<Void> ended() {
+        return ClientFuture.of(ended, context.callbacks());
+    }
+
     private CompletableFuture<Void> end() {
         return lock.get(() -> {
             CompletableFuture<Void> deleted = deletion.attempt();
@@ -242,6 +262,7 @@ public final class PutAgain implements KeptElement {
             watches.stop();
             closeWatch();
             sharing.remove(this);
+            lock.later(() -> ended.complete(null));
             CompletableFuture<Void> unsent = nextPut;
             lock.later(() -> unsent.completeExceptionally(
                     new IllegalStateException(description + " is closed; call keep to put it again")));

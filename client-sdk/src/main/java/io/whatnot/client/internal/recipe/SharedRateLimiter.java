@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /** A rate limiter. It has no state: all objects of a client for the same limit share one {@link PermitQueue}. */
@@ -26,7 +27,12 @@ public final class SharedRateLimiter implements RateLimiter {
     private final GrantedPermits permits;
 
     public SharedRateLimiter(
-            RecipeContext recipes, Namespace namespace, AbsolutePath path, int limit, Duration period) {
+            RecipeContext recipes,
+            IntPredicate mayHaveLevel,
+            Namespace namespace,
+            AbsolutePath path,
+            int limit,
+            Duration period) {
         if (path.isRoot()) {
             throw new IllegalArgumentException(
                     "a rate limiter can't use the root; choose a path such as /limits/mails");
@@ -40,7 +46,7 @@ public final class SharedRateLimiter implements RateLimiter {
                     + ", but must be from 100 ms to ten years");
         }
         this.recipes = recipes;
-        this.permits = new GrantedPermits(namespace, path.toString(), limit, Duration.ofMillis(millis));
+        this.permits = new GrantedPermits(mayHaveLevel, namespace, path.toString(), limit, Duration.ofMillis(millis));
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
+import io.whatnot.core.state.map.Edit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -192,10 +193,14 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
         private void replace(Revision at, List<ElementView> elements) {
             CacheContents<V> before = contents;
             CacheContents<V> next = CacheContents.empty();
+            Edit edit = new Edit();
             for (ElementView element : elements) {
                 AbsolutePath path = element.path();
                 if (!path.equals(root)) {
-                    next = next.with(path.toString(), cached(path, element.version(), element.value(), before));
+                    next = next.with(
+                            edit,
+                            path.toString(),
+                            cached(path, element.version(), element.modRevision(), element.value(), before));
                 }
             }
             publish(next.at(at), null);
@@ -204,11 +209,13 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
         private void apply(Revision at, List<WatchEvent> events) {
             CacheContents<V> next = contents;
             Set<String> paths = new HashSet<>();
+            Edit edit = new Edit();
             for (WatchEvent event : events) {
                 if (!event.path().equals(root)) {
                     String path = event.path().toString();
                     Value value = event.value();
-                    next = next.with(path, value == null ? null : cached(event.path(), event.version(), value, next));
+                    next = next.with(
+                            edit, path, value == null ? null : cached(event.path(), event.version(), at, value, next));
                     paths.add(path);
                 }
             }
@@ -251,24 +258,28 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
     }
 
     /** Parses an element's value, or reuses the cached entry if it is unchanged. Returns null if there is no value. */
-    private @Nullable Cached<V> cached(AbsolutePath path, long version, Value value, CacheContents<V> present) {
+    private @Nullable Cached<V> cached(
+            AbsolutePath path, long version, Revision changed, Value value, CacheContents<V> present) {
         if (value.equals(Value.NONE)) {
             return null;
         }
         SubtreeDigest digest = SubtreeDigest.of(path, version, value);
         Cached<V> before = present.elements().get(path.toString());
         if (before != null && before.digest().equals(digest)) {
-            return before;
+            Versioned<V> parsed = before.failure() == null ? before.parsed() : null; // it may have been created anew
+            return parsed == null
+                    ? before
+                    : new Cached<>(new Versioned<>(parsed.value(), version, changed), digest, null);
         }
         try {
             V parsed = Objects.requireNonNull(parser.parse(value), "the parser returned null");
-            return new Cached<>(Optional.of(parsed), digest, null);
+            return new Cached<>(new Versioned<>(parsed, version, changed), digest, null);
         } catch (Throwable e) { // no parser failure may stop the cache
-            Optional<V> kept = before == null ? Optional.empty() : before.value();
+            Versioned<V> kept = before == null ? null : before.parsed();
             log.warn(
                     "the value at {} can't be parsed; the cache {}",
                     path,
-                    kept.isPresent() ? "keeps the previous value" : "has no value there",
+                    kept != null ? "keeps the previous value" : "has no value there",
                     e);
             return new Cached<>(kept, digest, e instanceof Exception exception ? exception : new RuntimeException(e));
         }

@@ -54,6 +54,12 @@ public final class Requests {
         return session == null ? 0 : session.id();
     }
 
+    /** Whether the cluster has this feature level, or has not told its level yet. */
+    public boolean mayHaveLevel(int level) {
+        int known = context.lock().get(keeper.sender()::featureLevel);
+        return known < 0 || known >= level;
+    }
+
     /** Wraps a future for the user; see {@link ClientFuture}. */
     public <T> CompletableFuture<T> forUser(CompletableFuture<T> future) {
         return ClientFuture.of(future, context.callbacks());

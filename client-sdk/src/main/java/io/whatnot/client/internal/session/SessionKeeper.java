@@ -90,6 +90,8 @@ public final class SessionKeeper {
 
     private final RestartableTimer handOverLimit;
     private long endedCount;
+    private long lostCount;
+    private boolean hasHadSession;
     private boolean closed;
 
     public SessionKeeper(
@@ -171,6 +173,16 @@ public final class SessionKeeper {
                 ? null
                 : "the cluster has lost its memory, and grants no new locks for another "
                         + ReadableDuration.ofMillis(recoveryMillis);
+    }
+
+    /** Whether the cluster has ever given this client a session. */
+    public boolean hasHadSession() {
+        return hasHadSession;
+    }
+
+    /** How many open sessions this client has lost. */
+    public long lostCount() {
+        return lostCount;
     }
 
     /** How many sessions have ended for this client. */
@@ -315,6 +327,7 @@ public final class SessionKeeper {
         } else if (answer.result() instanceof Result.Opened opened && session.bound.isKnown()) {
             session.confirmed(
                     opened.session(), Revision.epochOf(opened.session()), answer.certain(opened.deadlineMillis()));
+            hasHadSession = true;
             log.info("connected to {}, session {}", sender.endpoint(), session.id());
             if (knownEpoch >= 0 && session.epoch() > knownEpoch) { // the last session ended during the outage
                 listener.recovered(session.epoch());
@@ -575,6 +588,7 @@ public final class SessionKeeper {
         }
         settleCalls(session, code, why);
         if (hasOpened && !closed) {
+            lostCount++;
             context.notifyUser(
                     log,
                     "for lost sessions",

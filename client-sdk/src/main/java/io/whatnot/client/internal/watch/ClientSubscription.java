@@ -175,7 +175,10 @@ final class ClientSubscription {
 
     void checkHealth() {
         long seconds = outage == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(context.nanoTime() - outage.sinceNanos);
-        if (outage != null && seconds >= OUTAGE_SECONDS_MAX && (phase == Phase.WAITING || phase == Phase.ASKED)) {
+        if (outage != null
+                && !context.start().isAwaited()
+                && seconds >= OUTAGE_SECONDS_MAX
+                && (phase == Phase.WAITING || phase == Phase.ASKED)) {
             String problem = "has had no node for " + seconds + " s, and keeps trying: " + outage.reason;
             if (health.report(problem)) {
                 context.logger(ClientSubscription.class).warn("{} {}", description, problem);

@@ -2,15 +2,16 @@ package io.whatnot.client.internal.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.client.SubtreeCache;
 import io.whatnot.client.SubtreeDigest;
 import io.whatnot.client.internal.base.ClientLock;
 import io.whatnot.client.internal.callback.Mailbox;
 import io.whatnot.client.internal.recipe.CacheContents.Cached;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.state.map.Edit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -29,7 +30,10 @@ final class CacheListenerTest {
             new Mailbox(NOPLogger.NOP_LOGGER, "the test's cache", lock, tasks::add, Revision.NONE));
 
     private void publish(String path) {
-        contents = contents.with(path, new Cached<>(Optional.of("value"), new SubtreeDigest(1), null));
+        contents = contents.with(
+                new Edit(),
+                path,
+                new Cached<>(new SubtreeCache.Versioned<>("value", 1, Revision.NONE), new SubtreeDigest(1), null));
     }
 
     private void runListener() {

@@ -40,6 +40,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,7 @@ public final class ControlHub {
 
     private final String clusterName;
     private final LongSupplier clusterId;
+    private final BooleanSupplier isFull;
     private final NamespaceStateMachine machine;
     private final RequestHandler handler;
     private final Reader reader;
@@ -93,6 +95,7 @@ public final class ControlHub {
     public ControlHub(
             String clusterName,
             LongSupplier clusterId,
+            BooleanSupplier isFull,
             NamespaceStateMachine machine,
             RequestHandler handler,
             Reader reader,
@@ -104,6 +107,7 @@ public final class ControlHub {
         this.unread = unread;
         this.clusterName = clusterName;
         this.clusterId = clusterId;
+        this.isFull = isFull;
         this.machine = machine;
         this.handler = handler;
         this.reader = reader;
@@ -228,7 +232,7 @@ public final class ControlHub {
             this.stream = stream;
             this.outbox = new Outbox<>(
                     stream,
-                    items -> Reply.frame(clusterId.getAsLong(), machine.state(), items),
+                    items -> Reply.frame(clusterId.getAsLong(), machine.state(), isFull.getAsBoolean(), items),
                     Reply::bytes,
                     Reply::sentBytes,
                     FRAME_REPLIES_MAX);

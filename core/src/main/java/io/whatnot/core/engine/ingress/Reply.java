@@ -74,11 +74,12 @@ sealed interface Reply {
     record OfLeader(V1.Leader leader) implements Reply {}
 
     /** Builds a frame from the replies, in order, with the cluster's id and the revision that the node has applied. */
-    static V1.ControlReply frame(long clusterId, State state, List<Reply> replies) {
+    static V1.ControlReply frame(long clusterId, State state, boolean isFull, List<Reply> replies) {
         V1.ControlReply.Builder frame = V1.ControlReply.newBuilder()
                 .setClusterId(clusterId)
                 .setRevision(state.revision())
                 .setFeatureLevel(state.level())
+                .setFull(isFull)
                 .setOwnedMax(state.settings().ownedMax())
                 .setRecoveryLeftMillis(RecoveryProgress.leftMillis(state, state.timeMillis()));
         for (Reply reply : replies) {

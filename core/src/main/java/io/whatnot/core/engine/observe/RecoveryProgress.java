@@ -18,6 +18,8 @@ public final class RecoveryProgress {
     private static final long TICK_MILLIS_MIN = TimeUnit.SECONDS.toMillis(1);
     private static final int TICKS_IN_TIME_LEFT = 100;
 
+    private static final String END = "The recovery has ended. The cluster accepts writes and grants locks.";
+
     private final Consumer<String> log;
     /** The epoch whose recovery the log has announced; 0 if none is under way. */
     private long announcedEpoch;
@@ -32,7 +34,13 @@ public final class RecoveryProgress {
     public static RecoveryProgress loggedOn(Executor executor) {
         Logger logger = LoggerFactory.getLogger(RecoveryProgress.class);
         Executor inOrder = new SerialExecutor(executor);
-        return new RecoveryProgress(line -> inOrder.execute(() -> logger.warn(line)));
+        return new RecoveryProgress(line -> inOrder.execute(() -> {
+            if (line.equals(END)) {
+                logger.info(line);
+            } else {
+                logger.warn(line);
+            }
+        }));
     }
 
     /** The time left at the given cluster time: at least 1 during a recovery, and 0 otherwise. */
@@ -58,7 +66,7 @@ public final class RecoveryProgress {
         if (!state.isRecovering()) {
             if (announcedEpoch != 0) {
                 announcedEpoch = 0;
-                log.accept("The recovery has ended. The cluster accepts writes and grants locks.");
+                log.accept(END);
             }
             return;
         }
@@ -73,7 +81,7 @@ public final class RecoveryProgress {
 
     private static String beginning(long epoch, String left) {
         return "A recovery is under way in epoch " + epoch + ", and lasts " + left + " more. The cluster has lost its"
-                + " memory, and clients may still count on locks that it has forgotten. It refuses writes and new locks"
+                + " memory, or is new and can't prove it. So clients may still count on locks that it does not know. It refuses writes and new locks"
                 + " until the longest session that they may have had has run out.";
     }
 

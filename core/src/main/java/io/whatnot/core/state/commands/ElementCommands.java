@@ -5,6 +5,7 @@ import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
+import io.whatnot.core.model.Counts;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
@@ -26,6 +27,7 @@ import io.whatnot.core.state.rules.Registrations;
 import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.state.tree.Elements;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Registers, writes and deletes elements, unless another owner's lock forbids it. */
@@ -100,8 +102,8 @@ final class ElementCommands {
     private static void makePermanent(Step step, Request request, String namespace, Elements.Placed parent) {
         Element before = parent.element();
         Actor actor = step.state.sessions.require(request.session()).actor();
-        Element element =
-                new Element(Value.NONE, before.version() + 1, before.createRevision(), step.revision(), actor, 0, 0, 0);
+        Element element = new Element(
+                before.value(), before.version() + 1, before.createRevision(), step.revision(), actor, 0, 0, 0);
         step.state.elements.put(namespace, parent.path(), element);
         step.element(namespace, parent.path(), Change.EDITED, Cause.REQUEST, actor, element, before);
     }
@@ -118,7 +120,9 @@ final class ElementCommands {
                         unique.ttlMillis(),
                         unique.ephemeral(),
                         ElementCommand.Condition.NONE,
-                        unique.lease()));
+                        unique.lease(),
+                        unique.parents(),
+                        false));
         return result instanceof Result.Written written ? new Result.Registered(written.revision(), path) : result;
     }
 
@@ -143,6 +147,9 @@ final class ElementCommands {
         }
         Elements.Placed closest = state.elements.closest(namespace, path);
         List<AbsolutePath> missing = Elements.missing(closest.path(), path);
+        if (put.parents() == ElementCommand.Parents.REQUIRED && missing.size() > 1) {
+            return Elements.noParent(path);
+        }
         Refused refused = refuseWrite(step, request, put, path, closest, missing);
         if (refused == null) {
             refused = state.elements.refuseUnless(put.condition(), namespace, path);
@@ -154,7 +161,13 @@ final class ElementCommands {
         if (refused == null && put.ephemeral()) {
             refused = refuseEphemeral(state, request.session(), before);
         }
-        Element element = written(step, request, put, before, step.nextRevision());
+        Value value = put.value();
+        if (refused == null && put.adds()) {
+            OptionalLong sum = Counts.sum(before == null ? Value.NONE : before.value(), value);
+            value = Counts.valueOf(sum.orElse(0));
+            refused = sum.isEmpty() ? Counts.refusal(path) : refuseValue(state, path, value);
+        }
+        Element element = written(step, request, put, value, before, step.nextRevision());
         if (refused == null && before != null && Elements.bytes(path, element) > Elements.bytes(path, before)) {
             refused = state.refuseGrowth();
         }
@@ -167,12 +180,13 @@ final class ElementCommands {
         Actor actor = state.sessions.require(request.session()).actor();
         for (AbsolutePath parent : missing) {
             if (parent.depth() < path.depth()) {
-                add(step, hasTemporaryParents(state, put) ? Actor.CLUSTER : actor, namespace, parent);
+                boolean isTemporary = put.parents() == ElementCommand.Parents.TEMPORARY || isMessage(state, put);
+                add(step, isTemporary ? Actor.CLUSTER : actor, namespace, parent);
             }
         }
         if (path.isRoot()) { // the root of a new namespace was created just above
             before = state.elements.get(namespace, path);
-            element = written(step, request, put, before, revision);
+            element = written(step, request, put, value, before, revision);
         }
         if (before != null) {
             Registrations.forget(state, namespace, path, before);
@@ -184,7 +198,7 @@ final class ElementCommands {
         return new Result.Written(new Revision(revision), element.version());
     }
 
-    private static boolean hasTemporaryParents(State state, ElementCommand command) {
+    private static boolean isMessage(State state, ElementCommand command) {
         return state.level() >= FeatureLevel.FOURTEENTH
                 && command instanceof ElementCommand.Put put
                 && TopicPaths.isMessage(put.path(), put.ttlMillis());
@@ -192,13 +206,19 @@ final class ElementCommands {
 
     /** The element as it is after the put. */
     private static Element written(
-            Step step, Request request, ElementCommand.Put put, @Nullable Element before, long revision) {
+            Step step, Request request, ElementCommand.Put put, Value value, @Nullable Element before, long revision) {
+        boolean staysTemporary = put.parents() == ElementCommand.Parents.TEMPORARY
+                && before != null
+                && before.isTemporaryParent()
+                && !put.path().isRoot();
         return new Element(
-                put.value(),
+                value,
                 before == null ? 1 : before.version() + 1,
                 before == null ? revision : before.createRevision(),
                 revision,
-                step.state.sessions.require(request.session()).actor(),
+                staysTemporary
+                        ? Actor.CLUSTER
+                        : step.state.sessions.require(request.session()).actor(),
                 put.ttlMillis(),
                 put.ttlMillis() == 0 ? 0 : step.now() + put.ttlMillis(),
                 put.ephemeral() ? request.session() : 0);
@@ -247,7 +267,7 @@ final class ElementCommands {
             List<AbsolutePath> missing) {
         State state = step.state;
         String namespace = command.namespace();
-        List<AbsolutePath> guarded = hasTemporaryParents(state, command) ? List.of() : missing;
+        List<AbsolutePath> guarded = isMessage(state, command) ? List.of() : missing;
         Refused refused = LockGuard.refuseMutation(
                 step, request, namespace, command.lease(), LockGuard.elementTargets(path, guarded));
         if (refused == null && !missing.isEmpty()) {

@@ -4,6 +4,7 @@ import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
@@ -75,7 +76,11 @@ final class Endings {
             }
             ephemerals.add(ephemeral.key());
         }
+        int eventsMax = step.events() + EPHEMERALS_AT_ONCE;
         for (Ephemeral ephemeral : ephemerals) {
+            if (step.events() >= eventsMax && state.level() >= FeatureLevel.SIXTEENTH) {
+                break; // their temporary parents count too
+            }
             Registrations.end(step, ephemeral.namespace(), ephemeral.path(), cause);
         }
         Session last = state.sessions.require(session.id());

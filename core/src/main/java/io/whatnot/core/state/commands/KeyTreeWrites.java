@@ -73,6 +73,12 @@ final class KeyTreeWrites {
         if (command instanceof ElementCommand.RegisterUnique) {
             return unsupported(command.namespace(), "unique children", "choose the name yourself");
         }
+        if (command instanceof ElementCommand.Put put && put.parents() == ElementCommand.Parents.REQUIRED) {
+            return unsupported(put.namespace(), "parents", "compare the other key in a transaction");
+        }
+        if (command instanceof ElementCommand.Put put && put.adds()) {
+            return unsupported(put.namespace(), "counters", "put the sum with a condition");
+        }
         if (command instanceof ElementCommand.Put put && (put.ephemeral() || put.ttlMillis() != 0)) {
             return unsupported(
                     put.namespace(),

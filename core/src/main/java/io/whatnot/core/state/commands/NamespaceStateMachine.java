@@ -31,12 +31,14 @@ import io.whatnot.core.state.lock.Backlog;
 import io.whatnot.core.state.lock.Grants;
 import io.whatnot.core.state.lock.Locks;
 import io.whatnot.core.state.lock.Owner;
+import io.whatnot.core.state.lock.Pools;
 import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.rules.AccessRules;
 import io.whatnot.core.state.rules.Deferrals;
 import io.whatnot.core.state.rules.KeyLeases;
 import io.whatnot.core.state.rules.KeyNamespaces;
 import io.whatnot.core.state.rules.Leases;
+import io.whatnot.core.state.rules.PoolRules;
 import io.whatnot.core.state.rules.Pruning;
 import io.whatnot.core.state.rules.RecoveryRules;
 import io.whatnot.core.state.rules.Registrations;
@@ -335,6 +337,8 @@ public final class NamespaceStateMachine {
                 Registrations.end(step, deadline.namespace(), Objects.requireNonNull(deadline.path()), Cause.EXPIRED);
             case RECOVERY -> RecoveryCommands.end(step);
             case KEY_LEASE -> KeyLeases.end(step, deadline.namespace(), deadline.sequence());
+            case POOL ->
+                PoolRules.expire(step, new Pools.Place(deadline.namespace(), Objects.requireNonNull(deadline.path())));
             case SWEEP -> Pruning.sweep(step, deadline.namespace(), Objects.requireNonNull(deadline.path()));
         }
     }

@@ -21,7 +21,9 @@ import io.whatnot.core.state.rules.Leases;
 import io.whatnot.core.state.rules.Namespaces;
 import io.whatnot.core.state.rules.PoolRules;
 import io.whatnot.core.state.rules.RecoveryRules;
+import io.whatnot.core.state.rules.Trees;
 import io.whatnot.core.state.rules.WaitCycles;
+import io.whatnot.core.state.tree.Elements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -48,7 +50,10 @@ final class PoolCommands {
         if (pool == null || pool.isLost()) {
             return new Refused(
                     ErrorCode.NO_SUCH_POOL,
-                    "there is no pool at " + place.path() + " in namespace " + place.namespace());
+                    "there is no pool at " + place.path() + " in namespace " + place.namespace()
+                            + (state.level() < FeatureLevel.SIXTEENTH
+                                    ? ""
+                                    : ". One that a semaphore has created is removed when it is idle; create it to keep it"));
         }
         if (command instanceof PoolCommand.Resize resize) {
             return resize(step, resize, place, pool);
@@ -74,14 +79,25 @@ final class PoolCommands {
         refused = command instanceof PoolCommand.Create || state.elements.hasNamespace(namespace)
                 ? Namespaces.refuseUse(state, namespace)
                 : Namespaces.noSuch(namespace);
-        return refused != null
+        if (refused == null && command instanceof PoolCommand.Create create && create.ifParentExists()) {
+            refused = command.path()
+                    .parent()
+                    .filter(parent -> !parent.isRoot() && Trees.get(state, namespace, parent) == null)
+                    .map(missing -> Elements.noParent(command.path()))
+                    .orElse(null);
+        }
+        return refused != null || (command instanceof PoolCommand.Create create && create.temporary())
                 ? refused
                 : LockGuard.refuseMutation(step, request, namespace, command.lease(), List.of(target));
     }
 
     private static Result create(Step step, PoolCommand.Create create, Pools.Place place, Pools.@Nullable Pool before) {
         State state = step.state;
-        if (before != null && !before.isLost() && !create.purge()) {
+        if (before != null && !before.isLost() && create.temporary()) {
+            state.locks.pools().setExpiry(place, before.expiresMillis(), before.isTemporary());
+            return new Result.Done(new Revision(state.revision));
+        }
+        if (before != null && !before.isLost() && !before.isTemporary() && !create.purge()) {
             return new Refused(
                     ErrorCode.POOL_EXISTS,
                     "there is already a pool of " + before.size() + " slots at " + place.path()
@@ -101,6 +117,7 @@ final class PoolCommands {
         step.revision();
         List<Freed> freed = create.purge() ? endClaims(step, place) : new ArrayList<>();
         state.locks.pools().set(place, create.size(), create.prefix());
+        PoolRules.setExpiry(state, place, create.temporary() ? step.now() + PoolCommand.IDLE_MILLIS : 0, false);
         return changed(step, place, create.size(), freed);
     }
 
@@ -118,11 +135,12 @@ final class PoolCommands {
 
     private static Result resize(Step step, PoolCommand.Resize resize, Pools.Place place, Pools.Pool before) {
         State state = step.state;
-        if (resize.size() == before.size()) {
+        if (resize.size() == before.size() && !before.isTemporary()) {
             return new Result.Done(new Revision(state.revision));
         }
         step.revision();
         state.locks.pools().set(place, resize.size(), before.prefix());
+        PoolRules.setExpiry(state, place, 0, false);
         return changed(step, place, resize.size(), new ArrayList<>());
     }
 
@@ -161,7 +179,7 @@ final class PoolCommands {
         for (WaitingRequest waiting : waiting(state, place)) {
             freed.addAll(Leases.fail(step, waiting, gone));
         }
-        state.locks.pools().remove(place);
+        PoolRules.remove(state, place);
         state.noteActivity(place.namespace(), place.path(), false);
         Leases.grantAfter(step, freed); // owners that waited for the pool may have blocked lock requests
         return new Result.Done(new Revision(step.revision()));

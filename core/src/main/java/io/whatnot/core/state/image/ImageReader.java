@@ -25,6 +25,7 @@ import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
 import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.rules.Leases;
+import io.whatnot.core.state.rules.PoolRules;
 import io.whatnot.core.state.rules.Pruning;
 import io.whatnot.core.state.rules.Registrations;
 import io.whatnot.core.state.rules.SessionRules;
@@ -356,12 +357,9 @@ public final class ImageReader {
         if (message.getSize() < 0 || message.getSize() > Target.SLOTS_MAX) {
             throw new IllegalArgumentException("a pool has " + message.getSize() + " slots");
         }
-        state.locks
-                .pools()
-                .set(
-                        new Pools.Place(message.getNamespace(), AbsolutePath.parse(message.getPath())),
-                        message.getSize(),
-                        message.getPrefix());
+        Pools.Place place = new Pools.Place(message.getNamespace(), AbsolutePath.parse(message.getPath()));
+        state.locks.pools().set(place, message.getSize(), message.getPrefix());
+        PoolRules.setExpiry(state, place, message.getExpires(), message.getUsed());
     }
 
     private static Owner owner(long session, V1Log.Owner message) {

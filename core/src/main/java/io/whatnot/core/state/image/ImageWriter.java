@@ -91,7 +91,9 @@ public final class ImageWriter {
                             .setNamespace(pool.key().namespace())
                             .setPath(pool.key().path().toString())
                             .setSize(pool.value().size())
-                            .setPrefix(pool.value().prefix())));
+                            .setPrefix(pool.value().prefix())
+                            .setExpires(pool.value().expiresMillis())
+                            .setUsed(pool.value().wasUsed())));
         }
         for (String namespace : state.policies.namespaces()) {
             for (OrderedMap.Entry<AbsolutePath, Policy> policy : state.policies.in(namespace)) {

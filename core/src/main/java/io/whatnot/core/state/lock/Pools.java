@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -52,10 +53,34 @@ public final class Pools {
      * @param used how many slots are claimed
      * @param claims the held claims and their owners
      * @param queue the claims that wait, in the order of their arrival
+     * @param expiresMillis when a temporary pool is removed, unless it is in use or was; 0 for other pools
+     * @param wasUsed whether a temporary pool was used since that time was set
      */
     public record Pool(
-            long size, boolean prefix, long used, OrderedMap<LeaseId, Owner> claims, OrderedMap<Long, LeaseId> queue) {
-        static final Pool LOST = new Pool(0, false, 0, OrderedMap.empty(), OrderedMap.empty());
+            long size,
+            boolean prefix,
+            long used,
+            OrderedMap<LeaseId, Owner> claims,
+            OrderedMap<Long, LeaseId> queue,
+            long expiresMillis,
+            boolean wasUsed) {
+        static final Pool LOST = new Pool(0, false, 0, OrderedMap.empty(), OrderedMap.empty(), 0, false);
+
+        public boolean isTemporary() {
+            return expiresMillis != 0;
+        }
+
+        /** The pool after a claim has come or gone. Only a release counts as a use, because a claim that is there keeps the pool anyway. */
+        private Pool with(long usedNow, OrderedMap<LeaseId, Owner> claimsNow, OrderedMap<Long, LeaseId> queueNow) {
+            return new Pool(
+                    size,
+                    prefix,
+                    usedNow,
+                    claimsNow,
+                    queueNow,
+                    expiresMillis,
+                    wasUsed || (isTemporary() && usedNow < used));
+        }
 
         /** Whether the pool was lost, so that only its claims are known. */
         public boolean isLost() {
@@ -242,7 +267,13 @@ public final class Pools {
     public void set(Place place, long size, boolean prefix) {
         Pool before = pools.get(place);
         Pool from = before == null ? Pool.LOST : before;
-        put(place, new Pool(size, prefix, from.used, from.claims, from.queue));
+        put(place, new Pool(size, prefix, from.used, from.claims, from.queue, from.expiresMillis, from.wasUsed));
+    }
+
+    /** Makes a pool temporary, or with the time 0 permanent. The caller keeps its deadline. */
+    public void setExpiry(Place place, long expiresMillis, boolean wasUsed) {
+        Pool from = Objects.requireNonNull(pools.get(place));
+        put(place, new Pool(from.size, from.prefix, from.used, from.claims, from.queue, expiresMillis, wasUsed));
     }
 
     /** Ensures that a reclaimed claim has a pool: adds one of size 0 if none exists. */
@@ -270,26 +301,14 @@ public final class Pools {
         Pool pool = of(namespace, claim);
         put(
                 placeOf(namespace, claim),
-                new Pool(
-                        pool.size,
-                        pool.prefix,
-                        pool.used + claim.slots(),
-                        pool.claims.put(edit, lease, owner),
-                        pool.queue));
+                pool.with(pool.used + claim.slots(), pool.claims.put(edit, lease, owner), pool.queue));
     }
 
     void free(String namespace, Target claim, LeaseId lease) {
         countClaim(namespace, claim, -1);
         Pool pool = of(namespace, claim);
         Place place = placeOf(namespace, claim);
-        put(
-                place,
-                new Pool(
-                        pool.size,
-                        pool.prefix,
-                        pool.used - claim.slots(),
-                        pool.claims.remove(edit, lease),
-                        pool.queue));
+        put(place, pool.with(pool.used - claim.slots(), pool.claims.remove(edit, lease), pool.queue));
         if (pool.isLost() && pool.used == claim.slots()) {
             remove(place);
         }
@@ -298,17 +317,13 @@ public final class Pools {
     void enter(String namespace, Target claim, long arrival, LeaseId request) {
         countClaim(namespace, claim, 1);
         Pool pool = of(namespace, claim);
-        put(
-                placeOf(namespace, claim),
-                new Pool(pool.size, pool.prefix, pool.used, pool.claims, pool.queue.put(edit, arrival, request)));
+        put(placeOf(namespace, claim), pool.with(pool.used, pool.claims, pool.queue.put(edit, arrival, request)));
     }
 
     void leave(String namespace, Target claim, long arrival) {
         countClaim(namespace, claim, -1);
         Pool pool = of(namespace, claim);
-        put(
-                placeOf(namespace, claim),
-                new Pool(pool.size, pool.prefix, pool.used, pool.claims, pool.queue.remove(edit, arrival)));
+        put(placeOf(namespace, claim), pool.with(pool.used, pool.claims, pool.queue.remove(edit, arrival)));
     }
 
     private void put(Place place, Pool pool) {

@@ -2,12 +2,15 @@ package io.whatnot.core.state.rules;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.state.Deadline;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.Step;
 import io.whatnot.core.state.lock.LockTrace;
 import io.whatnot.core.state.lock.Pools;
 import io.whatnot.core.state.lock.WaitingRequest;
@@ -19,14 +22,42 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Which pool serves a claim, and whether it can. */
+/** Which pool serves a claim, whether it can, and how long a temporary pool stays. */
 public final class PoolRules {
     private PoolRules() {}
 
     /** Removes all pools of a namespace. They must have no held or waiting claims. */
     public static void forgetAll(State state, String namespace) {
-        Pools pools = state.locks.pools();
-        pools.in(namespace).forEach(pool -> pools.remove(pool.key()));
+        state.locks.pools().in(namespace).forEach(pool -> remove(state, pool.key()));
+    }
+
+    /** Removes a pool without held or waiting claims. */
+    public static void remove(State state, Pools.Place place) {
+        setExpiry(state, place, 0, false);
+        state.locks.pools().remove(place);
+    }
+
+    /** Makes a pool temporary, or with the time 0 permanent. */
+    public static void setExpiry(State state, Pools.Place place, long expiresMillis, boolean wasUsed) {
+        Pools.Pool pool = Objects.requireNonNull(state.locks.pools().at(place));
+        if (pool.isTemporary()) {
+            state.removeDeadline(Deadline.ofPool(pool.expiresMillis(), place.namespace(), place.path()));
+        }
+        state.locks.pools().setExpiry(place, expiresMillis, wasUsed);
+        if (expiresMillis != 0) {
+            state.addDeadline(Deadline.ofPool(expiresMillis, place.namespace(), place.path()));
+        }
+    }
+
+    /** Removes a temporary pool if it was idle since its deadline was set. So a claim need not move the deadline. */
+    public static void expire(Step step, Pools.Place place) {
+        Pools.Pool pool = Objects.requireNonNull(step.state.locks.pools().at(place));
+        if (pool.wasUsed() || !pool.claims().isEmpty() || !pool.queue().isEmpty()) {
+            setExpiry(step.state, place, step.now() + PoolCommand.IDLE_MILLIS, false);
+        } else {
+            step.revision();
+            remove(step.state, place);
+        }
     }
 
     /** Refuses a claim that no pool serves, or that is larger than its pool. */

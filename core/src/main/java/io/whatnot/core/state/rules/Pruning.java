@@ -4,6 +4,7 @@ import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.PruneView;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
@@ -89,6 +90,10 @@ public final class Pruning {
         boolean isDone = state.elements.findIdle(namespace, path, cursor, search);
         step.looked(search.looks());
         prune(step, namespace, search.found());
+        if (state.level() >= FeatureLevel.SIXTEENTH && !search.found().isEmpty()) {
+            Registrations.deleteTemporaryParents(
+                    step, namespace, path, Cause.EXPIRED); // no sweep looks above its policy
+        }
         AbsolutePath last = search.last();
         put(
                 state,

@@ -5,6 +5,7 @@ import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.TopicPaths;
 import io.whatnot.core.state.Deadline;
@@ -28,7 +29,7 @@ public final class Registrations {
             throw new IllegalStateException(path + " in " + namespace + " must be deleted but is not registered");
         }
         deleteAll(step, namespace, path, cause, element.actor());
-        if (TopicPaths.isMessage(path, element.ttlMillis())) {
+        if (step.state.level() >= FeatureLevel.SIXTEENTH || TopicPaths.isMessage(path, element.ttlMillis())) {
             deleteTemporaryParents(step, namespace, path, cause);
         }
     }

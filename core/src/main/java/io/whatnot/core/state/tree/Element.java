@@ -32,7 +32,7 @@ public record Element(
         return ttlMillis != 0 || ephemeralSession != 0;
     }
 
-    /** Whether a message has created it, so that it ends with the last message below it. Don't ask a root. */
+    /** Whether a message or a write with temporary parents has created it, so that it ends with its last child. Don't ask a root. */
     public boolean isTemporaryParent() {
         return actor.equals(Actor.CLUSTER);
     }

@@ -227,6 +227,14 @@ public final class Elements {
 
     // ---- rules
 
+    /** The refusal of a command that requires the parent of this path, which is not the root. */
+    public static Refused noParent(AbsolutePath path) {
+        return new Refused(
+                ErrorCode.NO_SUCH_ELEMENT,
+                path.ancestor(path.depth() - 1)
+                        + " is not registered, but the request for its child requires that it is present");
+    }
+
     /** Refuses to register a path below an element that has a ttl or is ephemeral. */
     public static @Nullable Refused refuseBelowPassing(Placed closest, AbsolutePath path) {
         if (!closest.path.equals(path) && closest.element.isPassing()) {

@@ -14,6 +14,7 @@ import io.whatnot.client.internal.lease.request.ClientPool;
 import io.whatnot.client.internal.lease.transaction.CallingThread;
 import io.whatnot.client.internal.session.Requests;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.time.Scheduler;
@@ -24,22 +25,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** A semaphore backed by a pool. Permits that are acquired together form one claim with its own owner. */
 public final class PoolSemaphore implements ClusterSemaphore {
     /** How long the creation of the pool may take beyond a wait time, so that a very short wait can succeed. */
     private static final long CREATION_MARGIN_MILLIS = 500;
 
+    private static final long TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(PoolCommand.IDLE_MILLIS / 2);
+
     private final Requests requests;
     private final Scheduler clock;
     private final Holdings holdings;
     private final Place place;
     private final ClientPool pool;
-    /** The command that creates the pool; null if the pool is created elsewhere. */
-    private final @Nullable PoolCommand creation;
-    /** Whether the pool is assumed to exist. */
-    private volatile boolean made;
+    private final OptionalLong size;
+
+    /** Until when the pool is assumed to exist. After that a claim could go to a prefix pool above it. */
+    private volatile long existsUntilNanos;
 
     /** @param size the slots of the pool that the first use creates; empty if the pool is created elsewhere */
     public PoolSemaphore(Requests requests, Holdings holdings, String namespace, ClientPool pool, OptionalLong size) {
@@ -48,9 +50,11 @@ public final class PoolSemaphore implements ClusterSemaphore {
         this.holdings = holdings;
         this.place = new Place(namespace, pool.path());
         this.pool = pool;
-        this.creation = size.isEmpty()
-                ? null
-                : new PoolCommand.Create(namespace, pool.path(), size.getAsLong(), false, false, 0);
+        this.size = size;
+        this.existsUntilNanos = clock.nanoTime();
+        if (size.isPresent()) {
+            var _ = creation(false); // validates the size
+        }
     }
 
     @Override
@@ -105,22 +109,43 @@ public final class PoolSemaphore implements ClusterSemaphore {
         return granted.isPresent();
     }
 
-    /** Creates the pool before its first use, and again when the cluster has lost it. */
+    /** Creates the pool before its first use, after a pause, and when the cluster has lost it. */
     private <T, E extends Exception> T withPool(WaitTime wait, Await<E> await, Attempt<T, E> use) throws E {
         while (true) {
             try {
-                if (creation != null && !made) {
-                    await.on(send(creation, wait.next()));
-                    made = true;
+                if (size.isPresent() && clock.nanoTime() - existsUntilNanos >= 0) {
+                    create(wait, await);
                 }
                 return use.run();
             } catch (WhatnotException e) {
-                if (creation == null || (e.code() != ErrorCode.POOL_EXISTS && e.code() != ErrorCode.NO_SUCH_POOL)) {
+                if (size.isEmpty() || e.code() != ErrorCode.NO_SUCH_POOL) {
                     throw e;
                 }
-                made = e.code() == ErrorCode.POOL_EXISTS;
+                existsUntilNanos = clock.nanoTime();
             }
         }
+    }
+
+    private <E extends Exception> void create(WaitTime wait, Await<E> await) throws E {
+        boolean isTemporary = requests.mayHaveLevel(FeatureLevel.SIXTEENTH);
+        long until = clock.nanoTime() + (isTemporary ? TRUSTED_NANOS : Long.MAX_VALUE / 2);
+        try {
+            await.on(send(creation(isTemporary), wait.next()));
+        } catch (WhatnotException e) {
+            if (isTemporary && e.code() == ErrorCode.UNSUPPORTED && !requests.mayHaveLevel(FeatureLevel.SIXTEENTH)) {
+                create(wait, await);
+                return;
+            }
+            if (e.code() != ErrorCode.POOL_EXISTS) {
+                throw e;
+            }
+        }
+        existsUntilNanos = until;
+    }
+
+    private PoolCommand creation(boolean isTemporary) {
+        return new PoolCommand.Create(
+                place.namespace(), pool.path(), size.orElseThrow(), false, false, 0, false, isTemporary);
     }
 
     /** Sends a command that fails when the wait time is over. Without a wait time, the request time-out applies. */

@@ -55,7 +55,14 @@ public final class ClientPool implements SemaphorePool {
     public Revision create(long size, PoolOption... options) throws InterruptedException {
         List<PoolOption> how = List.of(options);
         return send(under -> new PoolCommand.Create(
-                namespace, path, size, how.contains(PoolOption.PREFIX), how.contains(PoolOption.PURGE), under));
+                namespace,
+                path,
+                size,
+                how.contains(PoolOption.PREFIX),
+                how.contains(PoolOption.PURGE),
+                under,
+                how.contains(PoolOption.IF_PARENT_EXISTS),
+                false));
     }
 
     @Override
