@@ -3,7 +3,6 @@ package io.whatnot.compare;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
-import io.whatnot.samples.demo.FolderPeers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

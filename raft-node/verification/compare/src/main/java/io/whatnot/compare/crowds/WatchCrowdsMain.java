@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -26,6 +27,7 @@ public final class WatchCrowdsMain {
     private final String endpoints;
     private final Namespace bystander;
     private final BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
+    private long slowestAfterAnswer;
 
     private WatchCrowdsMain(String endpoints) throws InterruptedException {
         this.endpoints = endpoints;
@@ -49,7 +51,8 @@ public final class WatchCrowdsMain {
         for (WatchCrowd.Pattern first : List.of(WatchCrowd.Pattern.FAN_OUT, WatchCrowd.Pattern.STATES_IN_GROUPS)) {
             measure(first, first.size / divisor / 2); // lets Java compile the node's code
         }
-        IO.println("| pattern | seconds until all have their events | bystander's slowest event, ms |\n|---|--:|--:|");
+        IO.println(
+                "| pattern | seconds until all have their events | bystander's slowest event, ms | longest from its put's answer to the event, ms |\n|---|--:|--:|--:|");
         for (WatchCrowd.Pattern pattern : WatchCrowd.Pattern.values()) {
             IO.println(measure(pattern, pattern.size / divisor));
         }
@@ -64,6 +67,7 @@ public final class WatchCrowdsMain {
             crowd.getOutputStream().flush();
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
             long slowest = 0;
+            slowestAfterAnswer = 0;
             do {
                 slowest = Math.max(slowest, timeOfAnEvent());
                 TimeUnit.MILLISECONDS.sleep(20);
@@ -72,7 +76,13 @@ public final class WatchCrowdsMain {
                 }
             } while (!lines.ready() && crowd.isAlive());
             double seconds = Double.parseDouble(Objects.requireNonNull(lines.readLine(), "the crowd has failed"));
-            return String.format(Locale.ROOT, "| " + pattern.text + " | %.1f | %.0f |", size, seconds, slowest / 1e6);
+            return String.format(
+                    Locale.ROOT,
+                    "| " + pattern.text + " | %.1f | %.0f | %.0f |",
+                    size,
+                    seconds,
+                    slowest / 1e6,
+                    slowestAfterAnswer / 1e6);
         } finally {
             crowd.destroyForcibly().waitFor();
         }
@@ -80,11 +90,15 @@ public final class WatchCrowdsMain {
 
     private long timeOfAnEvent() throws InterruptedException {
         long start = System.nanoTime();
-        var _ = bystander.putAsync("/beat", Value.of(String.valueOf(start)), Put.with());
+        CompletableFuture<Long> answered = bystander
+                .putAsync("/beat", Value.of(String.valueOf(start)), Put.with())
+                .thenApply(_ -> System.nanoTime());
         WatchEvent event = events.poll(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
         if (event == null || event.change() != Change.EDITED) {
             throw new IllegalStateException("the bystander has got " + event + " in place of its event");
         }
-        return System.nanoTime() - start;
+        long arrived = System.nanoTime();
+        slowestAfterAnswer = Math.max(slowestAfterAnswer, arrived - answered.join());
+        return arrived - start;
     }
 }

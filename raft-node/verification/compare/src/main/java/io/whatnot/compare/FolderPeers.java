@@ -1,4 +1,4 @@
-package io.whatnot.samples.demo;
+package io.whatnot.compare;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 
 /**
  * A platform for the processes of one machine. A folder lists the instances and keeps the record. The operating system
- * proves that a process has ended.
+ * proves that a process has ended. The comparisons use it because release 0.7, which they measure too, has no {@code Peers.directory}.
  */
-public final class FolderPeers implements Peers {
+final class FolderPeers implements Peers {
     private final Path folder;
     private final String endpoint;
 
     /** Lists this process in the folder: a file named by its process id has its endpoint. */
-    public FolderPeers(Path folder, String endpoint) throws IOException {
+    FolderPeers(Path folder, String endpoint) throws IOException {
         this.folder = folder.toAbsolutePath();
         this.endpoint = endpoint;
         write(folder.resolve(ProcessHandle.current().pid() + ".instance"), endpoint);
