@@ -19,8 +19,8 @@ jobs:
         steps:
           - verify lint tutorial-lint api
           - slow-tests simulation latest-release compatibility
-          - faults faults-etcd faults-elastic faults-fence etcd etcd-clients
-          - hibernate jpa-caches sales jdbc-peers
+          - faults faults-etcd faults-elastic faults-fence faults-directory etcd etcd-clients
+          - hibernate jpa-caches sales jdbc-peers control-plane
           - samples quickstart tutorial
     steps:
       - uses: actions/checkout@v5

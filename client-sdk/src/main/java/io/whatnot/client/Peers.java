@@ -92,7 +92,7 @@ public interface Peers extends Platform {
         Directory host(String host);
 
         /**
-         * The time of the {@linkplain #fencedAfter fence}. Locks outlast a stalled or full disk of this time, less 5 seconds.
+         * The time of the {@linkplain #fencedAfter fence}. Locks end if the disk is stalled or full for about this long.
          *
          * @param time from 5 seconds to 10 minutes
          */

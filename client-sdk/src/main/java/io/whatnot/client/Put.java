@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * <table>
  * <caption>The options of each call, besides the lease and the owner</caption>
  * <tr><th>put, counter<td>all
- * <tr><th>delete<td>the conditions, unless they ask for an absent element
+ * <tr><th>delete<td>the conditions, unless they ask for an absent element, and {@code ifParentExists}
  * <tr><th>registerUnique<td>the ttl, {@code ephemeral} and the options for parents; it always meets a condition that asks for an absent element
  * <tr><th>register<td>none
- * <tr><th>keep<td>the options for parents, and no lease
+ * <tr><th>keep<td>the options for parents, but no lease and no owner
  * </table>
  */
 public final class Put {

@@ -47,7 +47,7 @@ public interface SubtreeCache<V> extends AutoCloseable {
      */
     Contents<V> contents();
 
-    /** The revision that the cache shows. It grows at least every second, even without changes in the subtree. */
+    /** The revision that the cache shows. It follows the cluster's within a second, even without changes in the subtree. */
     Revision revision();
 
     /**

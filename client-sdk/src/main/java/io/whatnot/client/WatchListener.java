@@ -44,7 +44,7 @@ public interface WatchListener {
     default void resynced(Revision last, Revision now) {}
 
     /**
-     * The watch has delivered all events up to this revision. Called about twice a second while a node can be reached, even
+     * The watch has delivered all events up to this revision. Called up to twice a second while the cluster's revision grows, even
      * without matching events.
      */
     default void progress(Revision upTo) {}

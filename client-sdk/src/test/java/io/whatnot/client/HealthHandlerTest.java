@@ -73,7 +73,7 @@ final class HealthHandlerTest {
 
             server.createContext("/ready", HealthHandler.readiness(unreachable));
             server.createContext("/live", HealthHandler.liveness(unreachable));
-            assertThat(ask("GET", "/ready").statusCode()).isEqualTo(200);
+            assertThat(ask("GET", "/ready").statusCode()).isEqualTo(503);
             assertThat(ask("GET", "/live").statusCode()).isEqualTo(200);
         }
     }

@@ -44,18 +44,19 @@ record ClientCounter(Requests requests, String namespace, AbsolutePath path, Put
     }
 
     private CompletableFuture<Long> add(long delta, String usualOwner) {
-        return requests.commandUnder(
-                        how.owner() == null ? usualOwner : Owners.checked(how.owner()),
-                        leases -> new Transaction(
-                                namespace,
-                                List.of(),
-                                List.of(
-                                        new Transaction.Operation.Change(
-                                                Changes.addition(namespace, path, delta, how, leases.number(how))),
-                                        new Transaction.Operation.Get(path)),
-                                List.of()),
-                        Result.Transacted.class)
-                .thenApply(answer -> countIn((Result.Found) answer.results().getLast()));
+        CompletableFuture<Result.Transacted> answer = requests.commandUnder(
+                how.owner() == null ? usualOwner : Owners.checked(how.owner()),
+                leases -> new Transaction(
+                        namespace,
+                        List.of(),
+                        List.of(
+                                new Transaction.Operation.Change(
+                                        Changes.addition(namespace, path, delta, how, leases.number(how))),
+                                new Transaction.Operation.Get(path)),
+                        List.of()),
+                Result.Transacted.class);
+        return (how.comparesWithZero() ? Changes.comparingWithZero(answer) : answer)
+                .thenApply(done -> countIn((Result.Found) done.results().getLast()));
     }
 
     private long countIn(Result.Found found) {

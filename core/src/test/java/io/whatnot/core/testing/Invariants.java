@@ -231,6 +231,9 @@ public final class Invariants {
             Pools.Place place = entry.key();
             Pools.Pool pool = entry.value();
             bytes += Pools.bytes(place);
+            if (pool.isTemporary()) {
+                noteDeadline(pool.expiresMillis(), place);
+            }
             Require.that(state.elements().namespaces().contains(place.namespace()), place, "is a pool of no namespace");
             List<Lease> held = leases.stream()
                     .filter(lease -> isOf(place, lease.namespace(), lease.targets()))

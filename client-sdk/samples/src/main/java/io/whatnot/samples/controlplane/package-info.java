@@ -13,6 +13,8 @@
  * <p>{@code scripts/demo control-plane} runs three instances, and kills two.
  */
 @NullMarked
+@Internal
 package io.whatnot.samples.controlplane;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,11 +3,12 @@ package io.whatnot.client.internal.recipe;
 import io.whatnot.client.Leadership;
 import io.whatnot.client.LeaseRequest.LeaseTask;
 import io.whatnot.client.Namespace;
-import io.whatnot.client.WatchListener;
 import io.whatnot.client.WatchRequest;
 import io.whatnot.client.WatchSubscription;
+import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.callback.ClientFuture;
+import io.whatnot.client.internal.watch.ClosableListener;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Change;
@@ -101,8 +102,7 @@ public record Election(
                 .initialState();
     }
 
-    /** The locks of a state follow it as events. So only the call after a state shows whether there is a leader. */
-    private final class Follower implements WatchListener {
+    private final class Follower implements ClosableListener {
         private final Consumer<Optional<Participant>> listener;
         private Optional<WatchEvent> grant = Optional.empty();
 
@@ -125,11 +125,18 @@ public record Election(
                     grant = event.change() == Change.LOCKED ? Optional.of(event) : Optional.empty();
                 }
             }
-            progress(at);
+            tell();
         }
 
         @Override
-        public void progress(Revision upTo) {
+        public void stateEnded() {
+            tell();
+        }
+
+        @Override
+        public void clientClosed(WhatnotException why) {} // no thread waits for it
+
+        private void tell() {
             long token = grant.map(WatchEvent::token).map(Token::value).orElse(0L);
             if (token != told) {
                 told = token;

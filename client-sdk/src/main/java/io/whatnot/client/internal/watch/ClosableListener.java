@@ -10,6 +10,9 @@ public interface ClosableListener extends WatchListener {
     /** The client was closed, so the watch has ended, and threads may be waiting for it. Must not block. */
     void clientClosed(WhatnotException why);
 
+    /** Follows {@link #initialState}, and the events for the leases of that state if there are any. */
+    default void stateEnded() {}
+
     /** Names the object in the log and in {@code health()}, as in "the cache of /a in shop"; null to name the watch. */
     default @Nullable String description() {
         return null;

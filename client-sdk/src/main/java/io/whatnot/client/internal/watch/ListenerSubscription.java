@@ -99,6 +99,9 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
             mailbox.post(() -> mailbox.call(elements));
             onEvents(at, state.locks());
         }
+        if (listener instanceof ClosableListener internal) {
+            mailbox.post(() -> mailbox.call(internal::stateEnded));
+        }
     }
 
     @Override

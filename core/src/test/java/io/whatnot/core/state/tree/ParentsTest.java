@@ -92,6 +92,7 @@ class ParentsTest {
             ann.send(put("/" + i + "/x".repeat(29), 0, true, Parents.TEMPORARY));
         }
 
+        machine.crowded();
         ann.close();
 
         assertThat(machine.state().elements().count("n")).isGreaterThan(19_000);

@@ -56,7 +56,7 @@ final class CopiedTableTest {
         production.forEach(it -> it.reachesPlatform = false);
         SimulatedInstance newcomer = world.start();
         world.pass(90_000);
-        assertThat(newcomer.waitsFor()).contains("has the cluster's data", "check that it reaches the database");
+        assertThat(newcomer.waitsFor()).contains("has the cluster's data", "check that it reaches its database");
 
         production.forEach(it -> it.reachesPlatform = true);
         world.settle();

@@ -9,6 +9,7 @@ import io.whatnot.client.Op;
 import io.whatnot.client.PathElement;
 import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Revision;
@@ -61,7 +62,9 @@ final class OptionsTest {
         REVISION_0("ifModRevision", "--if-mod-revision 0"),
         REVISION_1("ifModRevision", "--if-mod-revision 1"),
         TTL("ttl", "--ttl 1h"),
-        EPHEMERAL("ephemeral", "--ephemeral");
+        EPHEMERAL("ephemeral", "--ephemeral"),
+        PARENT("ifParentExists", "--if-parent-exists"),
+        TEMPORARY("temporaryParents", "--temporary-parents");
 
         final String method;
         final String words;
@@ -82,17 +85,19 @@ final class OptionsTest {
         PUT,
         REGISTER,
         UNIQUE,
+        COUNTER,
+        KEEP,
         DELETE;
 
         boolean takes(Option option) {
-            return option == Option.LEASE
-                    || option == Option.OWNER
-                    || switch (this) {
-                        case PUT -> true;
-                        case REGISTER -> false;
-                        case UNIQUE -> !FOR_PRESENT.contains(option);
-                        case DELETE -> FOR_PRESENT.contains(option);
-                    };
+            boolean isOfHolder = option == Option.LEASE || option == Option.OWNER;
+            return switch (this) {
+                case PUT, COUNTER -> true;
+                case REGISTER -> isOfHolder;
+                case UNIQUE -> !FOR_PRESENT.contains(option);
+                case KEEP -> option == Option.PARENT || option == Option.TEMPORARY || option == Option.EPHEMERAL;
+                case DELETE -> isOfHolder || option == Option.PARENT || FOR_PRESENT.contains(option);
+            };
         }
     }
 
@@ -156,6 +161,15 @@ final class OptionsTest {
                         "Namespace.registerUniqueAsync",
                         Kind.UNIQUE,
                         (path, how) -> shop.registerUniqueAsync(path, NEW, how).get()),
+                sdk(
+                        "Namespace.counter",
+                        Kind.COUNTER,
+                        (path, how) -> shop.counter(path, how).incrementAndGet()),
+                sdk("Namespace.keep", Kind.KEEP, (path, how) -> shop.keep(path, NEW, how)),
+                sdk(
+                        "Namespace.keepAsync",
+                        Kind.KEEP,
+                        (path, how) -> shop.keepAsync(path, NEW, how).get()),
                 sdk("Namespace.delete", Kind.DELETE, (path, how) -> shop.delete(path, how)),
                 sdk(
                         "Namespace.deleteAsync",
@@ -241,7 +255,7 @@ final class OptionsTest {
         String parent = "/case-" + cases++;
         String path = parent + "/element";
         for (int version = 0; exists && version < 2; version++) {
-            shop.put(path, Value.of("old"));
+            shop.put(path, Value.of("1"));
         }
         List<ElementView> before = shop.subtree(parent);
 
@@ -262,7 +276,12 @@ final class OptionsTest {
         } else {
             ElementView made = after.get(call.kind == Kind.UNIQUE ? 1 : 0);
             assertThat(made.ttlMillis()).as(what).isEqualTo(options.contains(Option.TTL) ? 3_600_000 : 0);
-            assertThat(made.ephemeralSession() != 0).as(what).isEqualTo(options.contains(Option.EPHEMERAL));
+            assertThat(made.ephemeralSession() != 0)
+                    .as(what)
+                    .isEqualTo(options.contains(Option.EPHEMERAL) || call.kind == Kind.KEEP);
+            assertThat(shop.get(parent).orElseThrow().actor().equals(Actor.CLUSTER))
+                    .as(what)
+                    .isEqualTo(options.contains(Option.TEMPORARY) && !exists);
             assertThat(call.kind != Kind.PUT || made.value().text().equals("new"))
                     .as(what)
                     .isTrue();
@@ -273,7 +292,8 @@ final class OptionsTest {
     private static Set<String> expected(Call call, List<Option> options, boolean exists) {
         boolean contradict = (options.stream().anyMatch(FOR_ABSENT::contains)
                         && options.stream().anyMatch(FOR_PRESENT::contains))
-                || options.containsAll(List.of(Option.VERSION_2, Option.VERSION_77));
+                || options.containsAll(List.of(Option.VERSION_2, Option.VERSION_77))
+                || options.containsAll(List.of(Option.PARENT, Option.TEMPORARY));
         if (contradict || !options.stream().allMatch(option -> takes(call, option))) {
             return Set.of(REFUSED);
         }
@@ -286,7 +306,8 @@ final class OptionsTest {
                     case VERSION_0, REVISION_0 -> isThere ? "CONDITION_FAILED" : DONE;
                     case VERSION_2 -> isThere ? DONE : "CONDITION_FAILED";
                     case VERSION_77, REVISION_1 -> "CONDITION_FAILED";
-                    case OWNER, TTL, EPHEMERAL -> DONE;
+                    case PARENT -> exists ? DONE : "NO_SUCH_ELEMENT";
+                    case OWNER, TTL, EPHEMERAL, TEMPORARY -> DONE;
                 })
                 .collect(Collectors.toSet());
         if (call.kind == Kind.DELETE && !exists) {
@@ -341,6 +362,8 @@ final class OptionsTest {
                 case REVISION_1 -> how.ifModRevision(new Revision(1));
                 case TTL -> how.ttl(Duration.ofHours(1));
                 case EPHEMERAL -> how.ephemeral();
+                case PARENT -> how.ifParentExists();
+                case TEMPORARY -> how.temporaryParents();
             };
         }
         return how;

@@ -43,7 +43,7 @@ final class KeysTest extends Directories {
         await().ignoreExceptions().untilAsserted(() -> handshake(other));
 
         database.run("delete from TABLE where name = 'operator anna'");
-        await().untilAsserted(() -> assertThatThrownBy(() -> handshake(other)).hasMessageContaining("is not in"));
+        await().untilAsserted(() -> assertThatThrownBy(() -> handshake(other)).hasMessageContaining("is not listed"));
     }
 
     @Test
