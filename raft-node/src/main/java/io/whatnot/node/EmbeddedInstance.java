@@ -97,6 +97,11 @@ final class EmbeddedInstance implements ElasticNode {
     }
 
     @Override
+    public void leasesAreOf(long epoch) {
+        instance.leasesAreOf(epoch);
+    }
+
+    @Override
     public void watchClient(BooleanSupplier isCutOff) {
         instance.watchClient(isCutOff);
     }

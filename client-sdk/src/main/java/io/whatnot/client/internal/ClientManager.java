@@ -390,7 +390,10 @@ public final class ClientManager implements NamespaceManager {
     /** Makes this the client of the application, which answers for the node in its process. */
     void own(OwnNode node) {
         ownNode = node;
-        lock.run(() -> keeper.onOpening(node::sessionIs));
+        lock.run(() -> {
+            keeper.onOpening(node::sessionIs);
+            keeper.onLeaseEpoch(node::leasesAreOf);
+        });
         node.watchClient(() -> lock.get(keeper::awaitsSession));
     }
 

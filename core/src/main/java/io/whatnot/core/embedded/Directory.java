@@ -50,6 +50,11 @@ public interface Directory extends Platform {
     @Nullable
     CurrentSecret secret();
 
+    /** Whether it is proven that all other processes that can have had a session have died. */
+    default boolean hasNoClientsBut(Collection<Identity> processes) throws IOException {
+        return false;
+    }
+
     /** A sentence on how to avoid the wait for a record that can't be proven; empty if there is no way. Does not block. */
     default String adviceOnWait() {
         return "";

@@ -13,6 +13,9 @@ import java.util.function.BooleanSupplier;
  * Its {@link #engine} is replaced when it drops its data, so ask for it with each connection.
  */
 public interface ElasticNode extends EmbeddedNode {
+    /** In place of an epoch, for a client without an open session. */
+    long NO_LEASES = -1;
+
     /**
      * Hands this instance's part in the cluster to the others, and takes none again. It still shows clients the way. If
      * no other instance is left, it serves until it is closed. Blocks for up to its time for leaving, or until a successor has the last copy.
@@ -42,6 +45,9 @@ public interface ElasticNode extends EmbeddedNode {
 
     /** Names the session of this process, which the cluster ends when the process is proven dead. Does not block. */
     void sessionIs(Secret session);
+
+    /** Says that the cluster of this epoch knows all leases of this process's client; or {@link #NO_LEASES}. Does not block. */
+    void leasesAreOf(long epoch);
 
     /** Lets the instance ask whether the client of its process needs a session, and gets none. Call once. */
     void watchClient(BooleanSupplier isCutOff);

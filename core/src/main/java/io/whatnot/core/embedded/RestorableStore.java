@@ -16,19 +16,12 @@ public interface RestorableStore extends Platform.RecordStore {
      * @param isIntact whether it is proven that no later version was lost. Never true without a record
      * @param neighbours the ports of all other instances that can have used this store, if these are on this machine and the
      *     record is not intact; otherwise null
-     * @param isDeserted whether all processes that can have had a session while this was the record have died
      */
     record Reading(
             @Nullable Version version,
             String incarnation,
             boolean isIntact,
-            @Nullable Set<Integer> neighbours,
-            boolean isDeserted) {
-        public Reading(
-                @Nullable Version version, String incarnation, boolean isIntact, @Nullable Set<Integer> neighbours) {
-            this(version, incarnation, isIntact, neighbours, false);
-        }
-    }
+            @Nullable Set<Integer> neighbours) {}
 
     /** Reads the record. */
     Reading inspect() throws IOException;

@@ -448,6 +448,14 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     }
 
     @Override
+    public void completeRecovery(long epoch) {
+        LeaderTerm term = leadership.serving();
+        if (term != null && machine.state().level() >= FeatureLevel.SIXTEENTH) {
+            term.completeRecovery(epoch);
+        }
+    }
+
+    @Override
     public State image() {
         return machine.state();
     }

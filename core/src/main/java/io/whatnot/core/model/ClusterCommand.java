@@ -108,6 +108,22 @@ public sealed interface ClusterCommand extends Command {
     }
 
     /**
+     * Ends a recovery like {@link AdminCommand.EndRecovery}, because each client has died or has reclaimed its leases.
+     *
+     * @param epoch the command has no effect in another epoch
+     */
+    record CompleteRecovery(long epoch) implements ClusterCommand {
+        public CompleteRecovery {
+            Rules.notNegative("epoch", epoch);
+        }
+
+        @Override
+        public int minLevel() {
+            return FeatureLevel.SIXTEENTH;
+        }
+    }
+
+    /**
      * Fails and grants the waiting requests that the leader has found in the wait-for graph of a slightly earlier state.
      * Requests are named by their arrival numbers. Those that no longer wait are ignored.
      *

@@ -77,6 +77,7 @@ public final class FeatureLevel {
      * {@link ClusterCommand.ResolveWaits} names the waits that its overtakers rely on, and a lease can have 256 targets. Clients need
      * not wait for releases: {@link ReleaseMode}, {@link Request#after}. A write chooses its {@link ElementCommand.Parents}, and a put can add
      * to a {@linkplain Counts count}. Temporary parents end with any last child. A {@linkplain PoolCommand.Create pool} can be temporary.
+     * A leader can {@linkplain ClusterCommand.CompleteRecovery complete a recovery}.
      */
     public static final int SIXTEENTH = 16;
 

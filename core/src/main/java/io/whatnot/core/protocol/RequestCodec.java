@@ -196,6 +196,9 @@ public final class RequestCodec {
                         .setVoter(rejoined.voter())
                         .setIncarnation(rejoined.incarnation())
                         .setTerm(rejoined.term()));
+            case ClusterCommand.CompleteRecovery complete ->
+                message.setClusterCompleteRecovery(
+                        V1.ClusterCompleteRecovery.newBuilder().setEpoch(complete.epoch()));
             case ClusterCommand.SettleTtl settle ->
                 message.setClusterSettleTtl(V1.ClusterSettleTtl.newBuilder().setRevision(settle.revision()));
             case ClusterCommand.ResolveWaits resolve -> {
@@ -454,6 +457,9 @@ public final class RequestCodec {
                 V1.ClusterRejoined rejoined = known(message.getClusterRejoined());
                 yield new ClusterCommand.Rejoined(rejoined.getVoter(), rejoined.getIncarnation(), rejoined.getTerm());
             }
+            case CLUSTER_COMPLETE_RECOVERY ->
+                new ClusterCommand.CompleteRecovery(
+                        known(message.getClusterCompleteRecovery()).getEpoch());
             case CLUSTER_SETTLE_TTL ->
                 new ClusterCommand.SettleTtl(
                         known(message.getClusterSettleTtl()).getRevision());

@@ -103,6 +103,7 @@ final class AdministrationRightsTest {
                 new ClusterCommand.Rejoined("n", 1, 1),
                 new ClusterCommand.Identify(7),
                 new ClusterCommand.SettleTtl(1),
+                new ClusterCommand.CompleteRecovery(1),
                 new ClusterCommand.ResolveWaits(List.of(), List.of(1L)),
                 beginning());
         assertThat(commands)

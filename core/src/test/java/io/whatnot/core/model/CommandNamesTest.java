@@ -32,6 +32,7 @@ final class CommandNamesTest {
             cluster_rejoined Rejoined
             cluster_resolve_waits ResolveWaits
             cluster_settle_ttl SettleTtl
+            cluster_complete_recovery CompleteRecovery
             element_delete Delete
             element_put Put
             element_put_key PutKey

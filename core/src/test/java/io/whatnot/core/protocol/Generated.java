@@ -144,6 +144,7 @@ public final class Generated {
                     ? new ClusterCommand.Epoch(1 + first / 2, number())
                     : new ClusterCommand.Epoch(first >> 44, number() % ClusterCommand.RECOVERY_MILLIS_MAX, first);
         });
+        generate(ClusterCommand.CompleteRecovery.class, () -> new ClusterCommand.CompleteRecovery(number()));
         generate(ClusterCommand.SettleTtl.class, () -> new ClusterCommand.SettleTtl(number()));
         generate(
                 ClusterCommand.ResolveWaits.class,

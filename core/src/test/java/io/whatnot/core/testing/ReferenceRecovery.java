@@ -100,6 +100,12 @@ final class ReferenceRecovery {
             clusterId = clusterId == 0 ? identify.id() : clusterId;
             return new Result.Done(new Revision(model.revision));
         }
+        if (command instanceof ClusterCommand.CompleteRecovery complete) {
+            if (model.level() < 16) {
+                return model.refuseAbove();
+            }
+            return complete.epoch() == epoch ? endEarly() : new Result.Done(new Revision(model.revision));
+        }
         if (command instanceof ClusterCommand.SettleTtl settle) {
             return model.level() < 12 ? model.refuseAbove() : settle(settle.revision());
         }

@@ -280,7 +280,9 @@ public final class Workload {
                 : new ClusterCommand.Epoch(
                         oneIn(8) ? 1 + random.nextLong(1L << 20) : epoch + 1 + random.nextInt(3),
                         oneIn(4) ? random.nextLong(sessionTtlMillis) : 0);
-        if (command instanceof ClusterCommand.Rejoined rejoined && rejoined.incarnation() > 3) {
+        if (command instanceof ClusterCommand.Rejoined rejoined && rejoined.incarnation() == 5) {
+            command = new ClusterCommand.CompleteRecovery(epoch + rejoined.term() / 8);
+        } else if (command instanceof ClusterCommand.Rejoined rejoined && rejoined.incarnation() > 3) {
             command = new ClusterCommand.Identify(-rejoined.term()); // draws no number, so seeds keep their requests
         } else if (command instanceof ClusterCommand.Rejoined rejoined && rejoined.incarnation() > 1) {
             command = new ClusterCommand.SettleTtl(Math.max(0, revision - 10 * (rejoined.term() - 1)));

@@ -20,6 +20,7 @@ import io.whatnot.core.wire.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -195,6 +196,13 @@ public final class OwnNode implements AutoCloseable {
     public void sessionIs(Secret session) {
         if (node instanceof ElasticNode elastic) {
             elastic.sessionIs(session);
+        }
+    }
+
+    /** See {@link ElasticNode#leasesAreOf}; empty for none. */
+    public void leasesAreOf(OptionalLong epoch) {
+        if (node instanceof ElasticNode elastic) {
+            elastic.leasesAreOf(epoch.orElse(ElasticNode.NO_LEASES));
         }
     }
 

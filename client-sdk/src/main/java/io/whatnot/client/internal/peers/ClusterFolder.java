@@ -139,7 +139,7 @@ record ClusterFolder(Path path) implements Row.Source {
         if (!mayHaveOtherClients()) {
             Files.writeString(
                     path.resolve(OTHER_CLIENTS),
-                    "Clients without a lock file may use this cluster. After a crash of all instances, it waits until their leases have ended.\n");
+                    "Clients without a lock file may use this cluster. After a crash of most instances, it waits until their leases have ended.\n");
         }
     }
 

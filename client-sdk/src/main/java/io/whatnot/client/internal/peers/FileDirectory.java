@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A free lock file proves the death of a voter.
- *   <li>If all lock files are free, no client can count on a lease, so there is no recovery. That needs all clients to be instances.
+ *   <li>The lock files name all processes that can count on a lease, so a recovery ends when these have reported. That needs all clients
+ *       to be instances.
  *   <li>A new folder looks like one that was just deleted. But on loopback, {@link Neighbours} finds the instances without it.
  * </ul>
  */
@@ -57,14 +58,13 @@ public final class FileDirectory extends RowDirectory {
                 context.random());
     }
 
-    /** Takes the locks, and returns the evidence. Of instances that start together, the first to lock has seen the folder without the others. */
+    /** Takes the locks, and returns the evidence. */
     private synchronized String begin() throws IOException {
         if (isClosed) {
             throw new IOException("this instance has stopped");
         }
         if (evidence == null) {
             folder.create();
-            record.markDesertedIf(() -> lock.haveAllEnded() && !folder.mayHaveOtherClients());
             var _ = lockOnMachine.acquire();
             evidence = lock.acquire();
         }
@@ -79,6 +79,17 @@ public final class FileDirectory extends RowDirectory {
     @Override
     public Fate fateOf(Identity process) {
         return lock.fateOf(process.evidence());
+    }
+
+    /**
+     * An instance accepts only keys that it has read in the folder, and whoever writes a key there has a lock file in it, or leaves a note.
+     * This instance's own file shows that the folder was not deleted since.
+     */
+    @Override
+    public boolean hasNoClientsBut(Collection<Identity> processes) throws IOException {
+        return lock.haveAllEndedBut(processes.stream().map(Identity::evidence).toList())
+                && lock.isInPlace(folder.use(this::begin))
+                && !folder.mayHaveOtherClients();
     }
 
     @Override

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class FileRecord implements RestorableStore {
     private static final String CURRENT = ".current";
     private static final String TEXT = ".txt";
-    private static final String DESERTED = ".deserted";
     private static final int ATTEMPTS = 10;
 
     private final ClusterFolder cluster;
@@ -79,8 +77,7 @@ final class FileRecord implements RestorableStore {
                 new Version(Stamp.textOf(content), tag + " " + identity),
                 identity,
                 isIntact,
-                isIntact ? null : neighbours.get(),
-                Files.exists(folder.resolve(tag + DESERTED)));
+                isIntact ? null : neighbours.get());
     }
 
     /** There are two if an old copy was restored over the folder. */
@@ -94,14 +91,6 @@ final class FileRecord implements RestorableStore {
     private static String identityOf(Path file) throws IOException {
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
         return (attributes.fileKey() + "@" + attributes.creationTime()).replace(' ', '_');
-    }
-
-    /** Marks the current version if all its clients have died, which is asked after the version is known. */
-    void markDesertedIf(BooleanSupplier haveAllDied) throws IOException {
-        String tag = currentTag().orElse(null);
-        if (tag != null && haveAllDied.getAsBoolean() && Files.notExists(folder.resolve(tag + DESERTED))) {
-            Files.writeString(folder.resolve(tag + DESERTED), "");
-        }
     }
 
     /** Renames a complete folder into place, which fails if one with files is there. */

@@ -15,12 +15,14 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -121,10 +123,11 @@ final class ProcessLock {
         }
     }
 
-    /** Whether all processes that have a file in the folder have died. */
-    synchronized boolean haveAllEnded() {
+    /** Whether all processes that have a file in the folder have died, except those with this evidence. */
+    synchronized boolean haveAllEndedBut(List<String> evidence) {
+        Set<String> excepted = evidence.stream().map(ProcessLock::nameIn).collect(Collectors.toSet());
         String[] names = names();
-        return names != null && Stream.of(names).allMatch(this::isFree);
+        return names != null && Stream.of(names).allMatch(name -> excepted.contains(name) || isFree(name));
     }
 
     private String @Nullable [] names() {

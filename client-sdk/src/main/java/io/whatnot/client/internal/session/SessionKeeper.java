@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +84,7 @@ public final class SessionKeeper {
     private long sequenceBase;
 
     private Consumer<Secret> onOpening = secret -> {};
+    private Consumer<OptionalLong> onLeaseEpoch = epoch -> {};
     private Supplier<CompletableFuture<?>> handOver = () -> CompletableFuture.completedFuture(null);
 
     /** The sessions that the client has given up, but does not close yet; see {@link #beforeClosingUnproven}. */
@@ -134,6 +136,15 @@ public final class SessionKeeper {
     /** Tells the listener of each new session. It runs under the lock, and must not block. */
     public void onOpening(Consumer<Secret> told) {
         onOpening = told;
+    }
+
+    /**
+     * Tells the listener the epoch whose cluster knows all leases of this client; empty while it has no open session. Call it before the
+     * first request. It runs under the lock, and must not block.
+     */
+    public void onLeaseEpoch(Consumer<OptionalLong> told) {
+        onLeaseEpoch = told;
+        told.accept(OptionalLong.empty());
     }
 
     /**
@@ -328,6 +339,7 @@ public final class SessionKeeper {
             session.confirmed(
                     opened.session(), Revision.epochOf(opened.session()), answer.certain(opened.deadlineMillis()));
             hasHadSession = true;
+            onLeaseEpoch.accept(OptionalLong.of(session.epoch()));
             log.info("connected to {}, session {}", sender.endpoint(), session.id());
             if (knownEpoch >= 0 && session.epoch() > knownEpoch) { // the last session ended during the outage
                 listener.recovered(session.epoch());
@@ -492,6 +504,9 @@ public final class SessionKeeper {
             confirmedBy(answer);
             listener.recovered(epoch);
             listener.attached();
+            if (current == session) {
+                onLeaseEpoch.accept(OptionalLong.of(epoch));
+            }
         } else {
             String why = result instanceof Refused refused
                     ? refused.message()
@@ -582,6 +597,7 @@ public final class SessionKeeper {
         heartbeats = null;
         reclaiming = null;
         listener.ended(reason, code, why, unfinished != null || reason == LossReason.MEMORY_LOST);
+        onLeaseEpoch.accept(OptionalLong.empty());
         if (unfinished != null) {
             unfinished.stop();
             listener.recovered(unfinished.epoch);

@@ -198,24 +198,23 @@ final class FileDirectoryTest {
     }
 
     @Test
-    void theRecordIsDesertedIfAllLockFilesWereFreeBeforeTheFirstNewcomer() throws IOException {
-        recordOf(open("10.0.0.1:7400")).create("of the dead");
+    void theLockFilesNameAllLivingClients() throws IOException {
         deadProcess("-local.lock");
+        FileDirectory leader = open("10.0.0.1:7400");
+        FileDirectory other = open("10.0.0.2:7400");
+        List<Platform.Identity> both = List.of(leader.identify(), other.identify());
 
-        open("10.0.0.2:7400").identify();
-        FileDirectory second = open("10.0.0.3:7400");
-        second.identify();
+        assertThat(leader.hasNoClientsBut(both)).isTrue();
+        assertThat(leader.hasNoClientsBut(both.subList(0, 1))).isFalse();
 
-        RestorableStore record = recordOf(second);
-        assertThat(record.inspect().isDeserted()).isTrue();
-        record.replace(record.read().orElseThrow(), "of the living");
-        open("10.0.0.4:7400").identify();
-        assertThat(record.inspect().isDeserted()).isFalse();
+        delete(folder().toFile());
+        recordOf(leader).create("written again");
+        assertThat(leader.hasNoClientsBut(both.subList(0, 1))).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a secret", "an operator's key", "a deleted lock file", "another machine"})
-    void itIsNotDesertedIfAClientMayHaveNoLockFile(String reason) throws IOException {
+    void nothingIsProvenOnceAClientMayHaveHadNoLockFile(String reason) throws IOException {
         FileDirectory old =
                 open("10.0.0.1:7400", "ext4", reason.equals("a secret") ? null : ClusterSecret.create("shop"));
         old.identify();
@@ -229,13 +228,11 @@ final class FileDirectoryTest {
             default -> {}
         }
         old.enter(1, false);
-        recordOf(old).create("of the dead");
         old.close();
 
         FileDirectory next = open("10.0.0.2:7400");
-        next.identify();
 
-        assertThat(recordOf(next).inspect().isDeserted()).isFalse();
+        assertThat(next.hasNoClientsBut(List.of(next.identify()))).isFalse();
     }
 
     @Test

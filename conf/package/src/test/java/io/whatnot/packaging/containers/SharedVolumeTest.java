@@ -103,7 +103,7 @@ final class SharedVolumeTest {
         kill(second);
 
         assertThat(start(image, "LOCKED").getLogs())
-                .contains("all its instances have died")
-                .doesNotContain("recovery");
+                .as("without a proof, the fence would have ended all locks")
+                .contains("A recovery is under way");
     }
 }

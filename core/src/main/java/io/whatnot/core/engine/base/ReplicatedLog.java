@@ -411,6 +411,9 @@ public interface ReplicatedLog extends AutoCloseable {
         /** The process with this session has ended for ever. A leader closes the session for it. For any thread. */
         default void died(SessionKey session) {}
 
+        /** All clients of earlier epochs have died or have reclaimed their leases. A leader ends the recovery. For any thread. */
+        default void completeRecovery(long epoch) {}
+
         /** Whether the state has this session. For any thread. */
         default boolean has(SessionKey session) {
             return false;

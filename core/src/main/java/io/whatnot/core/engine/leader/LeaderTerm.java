@@ -4,6 +4,7 @@ import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.cache.CacheHub;
 import io.whatnot.core.engine.observe.RecoveryProgress;
+import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.SessionCommand;
@@ -157,6 +158,11 @@ public final class LeaderTerm {
     /** Runs a task that proposes several requests, so that they can share an entry. */
     public void gather(Runnable proposals) {
         proposer.gather(proposals);
+    }
+
+    public void completeRecovery(long epoch) {
+        Request complete = new Request(0, 0, 0, List.of(), "", new ClusterCommand.CompleteRecovery(epoch));
+        proposer.submit(DecodedRequest.of(complete), true, answer -> {});
     }
 
     /** Closes a session in the name of its client, with a number that the client can't have used. */

@@ -19,7 +19,6 @@ import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.rules.KeyNamespaces;
 import io.whatnot.core.state.rules.Leases;
 import io.whatnot.core.state.rules.Namespaces;
-import io.whatnot.core.state.rules.RecoveryRules;
 import io.whatnot.core.state.rules.Registrations;
 import io.whatnot.core.state.rules.SessionRules;
 import io.whatnot.core.state.rules.WaitCycles;
@@ -82,7 +81,7 @@ final class AdminCommands {
             case AdminCommand.ChangeSettings change -> changeSettings(step, change);
             case AdminCommand.SwitchDeadlockBreak change -> AdminCommands.switchDeadlockBreak(step, change);
             case AdminCommand.RaiseLevel raise -> raiseLevel(step, raise);
-            case AdminCommand.EndRecovery _ -> endRecovery(step.state);
+            case AdminCommand.EndRecovery _ -> RecoveryCommands.endEarly(step.state);
             case AdminCommand.RaiseEpoch raise -> raiseEpoch(step.state, raise.epoch());
             case AdminCommand.ChangeMembers change ->
                 new Refused(
@@ -137,12 +136,6 @@ final class AdminCommands {
             state.setLevel(raise.level());
             WaitCycles.cutDeadlocks(step);
         }
-        return new Result.Done(new Revision(state.revision));
-    }
-
-    private static Result endRecovery(State state) {
-        RecoveryRules.shorten(state);
-        SessionRules.keepAlive(state, session -> !RecoveryRules.hasSpoken(state, session.id()));
         return new Result.Done(new Revision(state.revision));
     }
 

@@ -93,6 +93,11 @@ public final class Instance implements AutoCloseable {
         participant.sessionIs(session);
     }
 
+    /** See {@link ElasticNode#leasesAreOf}. */
+    public void leasesAreOf(long epoch) {
+        participant.leasesAreOf(epoch);
+    }
+
     /** See {@link ElasticNode#watchClient}. */
     public void watchClient(BooleanSupplier isCutOff) {
         participant.vitals().watchClient(isCutOff);

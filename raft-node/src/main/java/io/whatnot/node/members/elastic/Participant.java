@@ -151,6 +151,16 @@ final class Participant {
     }
 
     /** For any thread. */
+    void leasesAreOf(long epoch) {
+        self.leasesAreOf(epoch);
+        loop.execute(() -> {
+            if (self.contact() != null) {
+                seeker.wake();
+            }
+        });
+    }
+
+    /** For any thread. */
     long waitMillis() {
         return waiting.leftMillis();
     }

@@ -170,6 +170,17 @@ final class SimulatedSeat implements Seat {
         }
     }
 
+    /** Recoveries are simulated by their time alone. */
+    @Override
+    public long recoveringEpoch() {
+        return 0;
+    }
+
+    @Override
+    public void completeRecovery(long epoch) {
+        throw new AssertionError("there is no recovery to complete");
+    }
+
     boolean serves() {
         return id.equals(leader) && committed.term == term;
     }

@@ -1,11 +1,13 @@
 package io.whatnot.node.members.elastic.base;
 
 import io.whatnot.core.embedded.Directory;
+import io.whatnot.core.platform.Platform;
 import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
 import io.whatnot.node.raft.v1.ElasticMessages.Introduction;
 import io.whatnot.node.raft.v1.ElasticMessages.TableCheck;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -75,6 +77,11 @@ public final class DirectoryView {
             directory.remove(endpoints);
             return endpoints;
         });
+    }
+
+    /** See {@link Directory#hasNoClientsBut}. */
+    public CompletableFuture<Boolean> hasNoClientsBut(List<Platform.Identity> processes) {
+        return loop.platform("hasNoClientsBut", () -> directory.hasNoClientsBut(processes));
     }
 
     /** See {@link Directory#adviceOnWait}. */

@@ -54,6 +54,7 @@ public final class Messages {
                 .setStrained(report.isStrained())
                 .setObstacle(report.obstacle())
                 .setRoundTripMillis((int) report.roundTripMillis())
+                .setLeaseEpoch(report.leaseEpoch())
                 .setLacksRecord(report.lacksRecord());
         Optional.ofNullable(report.leaveTimes())
                 .ifPresent(times -> message.setLeaveTimes(LeaveTimes.newBuilder()
@@ -110,6 +111,7 @@ public final class Messages {
                 message.getStrained(),
                 message.getObstacle(),
                 message.hasSession() ? new SessionKey(new Secret(secret.getHigh(), secret.getLow())) : null,
+                message.getLeaseEpoch(),
                 Math.min(RoundTrips.MILLIS_MAX, Integer.toUnsignedLong(message.getRoundTripMillis())),
                 message.getLacksRecord());
     }

@@ -36,8 +36,7 @@ public final class Records {
             Platform.RecordStore.@Nullable Version version,
             String incarnation,
             boolean isIntact,
-            @Nullable Set<Integer> neighbours,
-            boolean isDeserted) {
+            @Nullable Set<Integer> neighbours) {
         /** Whether it is proven that no generation can serve of which this record does not tell. */
         public boolean isComplete() {
             return isIntact && record != null && !record.isDoubted();
@@ -47,7 +46,7 @@ public final class Records {
     /** Finds no record if the platform keeps none. */
     public static CompletableFuture<Read> readAny(@Nullable Records records) {
         return records == null
-                ? CompletableFuture.completedFuture(new Read(null, null, "", false, null, false))
+                ? CompletableFuture.completedFuture(new Read(null, null, "", false, null))
                 : records.read();
     }
 
@@ -66,8 +65,7 @@ public final class Records {
                 version,
                 found.incarnation(),
                 version != null && found.isIntact(),
-                found.neighbours(),
-                found.isDeserted());
+                found.neighbours());
     }
 
     /** Whatever the store says, it has gone back in time if it shows an older record than before. */
@@ -82,7 +80,7 @@ public final class Records {
         last = record;
         topSerial = Math.max(topSerial, record.serial());
         return record.equals(outdated)
-                ? new Read(record, read.version(), read.incarnation(), false, read.neighbours(), false)
+                ? new Read(record, read.version(), read.incarnation(), false, read.neighbours())
                 : read;
     }
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param isStrained whether its host is short of memory
  * @param obstacle why it would not start a replica, unless it is leaving
  * @param session of its process; null if it has none, or does not say
+ * @param leaseEpoch see {@link io.whatnot.core.embedded.ElasticNode#leasesAreOf}; 0 if it does not say
  * @param roundTripMillis see {@link RoundTrips}
  * @param lacksRecord whether it could not relieve a leader that can't renew the record
  */
@@ -37,6 +38,7 @@ public record Report(
         boolean isStrained,
         String obstacle,
         @Nullable SessionKey session,
+        long leaseEpoch,
         long roundTripMillis,
         boolean lacksRecord) {
     /**

@@ -70,6 +70,7 @@ public final class ThisInstance {
     private Room room = Room.AMPLE;
     private long droppedBytes;
     private @Nullable SessionKey session;
+    private volatile long leaseEpoch;
 
     /** As the last leader has reported it. */
     private Seat.Status leaders = Seat.Status.EMPTY;
@@ -246,6 +247,7 @@ public final class ThisInstance {
                 !room.shortage().isEmpty(),
                 obstacle(),
                 session,
+                leaseEpoch,
                 roundTrips.slowestMillis(),
                 lacksRecord);
     }
@@ -280,6 +282,11 @@ public final class ThisInstance {
 
     public void sessionIs(SessionKey ofClient) {
         session = ofClient;
+    }
+
+    /** For any thread, because the client must not get a lease while a report can still say that it has none. */
+    public void leasesAreOf(long epoch) {
+        leaseEpoch = epoch;
     }
 
     public void keepRevision(long revision) {

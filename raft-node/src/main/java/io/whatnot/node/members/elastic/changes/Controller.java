@@ -69,6 +69,7 @@ public final class Controller {
     private final Recorder recorder;
     private final Deaths deaths;
     private final Sweeper sweeper;
+    private final RollCall rollCall;
     private final Scheduler.Timer ticks;
     private final Runnable changed;
     private final Set<MemberId> provenDead = new HashSet<>();
@@ -116,6 +117,7 @@ public final class Controller {
                         others.directory().orElse(null),
                         () -> loop.execute(changed));
         this.sweeper = new Sweeper(loop, others, checkIns, id.endpoint());
+        this.rollCall = new RollCall(self, others, checkIns, this::isLeading);
         this.begunAt = loop.now();
         this.nextStepAt = loop.now();
         this.tickedAt = loop.now();
@@ -160,6 +162,7 @@ public final class Controller {
         if (isLeading()) {
             probeSilentMembers(self.status().membership().members());
             deaths.inquire();
+            rollCall.take();
             sweeper.sweepIfDue();
             if (self.fence().exists()) {
                 recorder.renewIfDue(); // a renewal also finds a newer generation

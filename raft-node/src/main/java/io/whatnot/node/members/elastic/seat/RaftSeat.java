@@ -292,6 +292,17 @@ final class RaftSeat implements Seat {
     }
 
     @Override
+    public long recoveringEpoch() {
+        State state = log.engine().image();
+        return state.isRecovering() ? state.epoch() : 0;
+    }
+
+    @Override
+    public void completeRecovery(long epoch) {
+        log.engine().completeRecovery(epoch);
+    }
+
+    @Override
     public void close() {
         closed = true;
         stop();

@@ -62,6 +62,12 @@ public interface Seat extends AutoCloseable {
     /** Closes the session of a process that has ended, if this seat leads. Does not wait for the commit. */
     void endSession(SessionKey session);
 
+    /** The epoch whose recovery is under way; 0 if none is. */
+    long recoveringEpoch();
+
+    /** Ends that recovery, if this seat leads. Does not wait for the commit. */
+    void completeRecovery(long epoch);
+
     /** Stops at once, and drops the data. */
     @Override
     void close();

@@ -272,7 +272,7 @@ final class TakeoverAttempt {
             boolean isOrdinary = ending == null
                     || (next.recoveryMillis() == 0
                             && old != null
-                            && (old.voters().isEmpty() || old.hasSoleHolder() || read.isDeserted()));
+                            && (old.voters().isEmpty() || old.hasSoleHolder()));
             if (heir.status().lastIndex() == 0 && isOrdinary) {
                 LOG.info(text);
             } else {
@@ -294,15 +294,13 @@ final class TakeoverAttempt {
             begins = "The cluster begins again, after its last instance has stopped in an orderly way.";
         } else if (record != null && record.hasSoleHolder()) {
             begins = "The cluster begins again, after its only instance has died.";
-        } else if (read.isDeserted()) {
-            begins = "The cluster begins again, after all its instances have died.";
         } else {
             begins = "The cluster goes on in a new epoch, without a majority of its old voters. Changes may be lost.";
         }
         return next.recoveryMillis() == 0
                 ? begins
                 : begins + " It grants new locks after " + ReadableDuration.ofMillis(next.recoveryMillis())
-                        + ", when all earlier ones have ended.";
+                        + " at the latest, when all earlier ones have ended.";
     }
 
     /** Without a record, only the instances remember an epoch that is ahead of the clock. */

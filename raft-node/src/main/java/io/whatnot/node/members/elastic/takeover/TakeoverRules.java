@@ -137,20 +137,11 @@ final class TakeoverRules {
         if (!isComplete) {
             return new Wait(WaitReasons.recordMayBeOld(fenceMillis), expiry);
         }
-        return new Proceed(
-                false, haveAllHoldersDied(known, seen, hasEnded) ? LeaseHolders.NONE : LeaseHolders.AS_RECORDED);
-    }
-
-    /** Whether the voters have died, and either their process was the only client, or the store knows that the others have died too. */
-    private static boolean haveAllHoldersDied(Knowledge known, Recorded seen, Predicate<MemberProcess> hasEnded) {
-        ClusterRecord record = seen.record();
-        if (record == null
-                || record.voters().isEmpty()
-                || !record.voters().stream().allMatch(hasEnded)) {
-            return false;
-        }
-        return (record.hasSoleHolder() && !known.reached().showsOtherInstance())
-                || (seen.read().isDeserted() && known.reached().generation().isEmpty());
+        boolean wasAlone = record != null
+                && record.hasSoleHolder()
+                && seen.voters().stream().allMatch(hasEnded)
+                && !known.reached().showsOtherInstance();
+        return new Proceed(false, wasAlone ? LeaseHolders.NONE : LeaseHolders.AS_RECORDED);
     }
 
     /** Without a fence: each voter of the record has answered or is proven dead, or half of them have answered. */

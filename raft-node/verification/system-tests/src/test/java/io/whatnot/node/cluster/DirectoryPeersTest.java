@@ -10,10 +10,14 @@ import io.whatnot.client.Peers;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.StartsProcesses;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,7 +66,7 @@ final class DirectoryPeersTest {
         NodeProcess process = NodeProcess.start(
                 temporary.resolve(started.size() + ".log"),
                 DirectoryPeersTest.class,
-                List.of("-Djava.io.tmpdir=" + temporary),
+                List.of("-Djava.io.tmpdir=" + temporary, "-Dorg.slf4j.simpleLogger.defaultLogLevel=info"),
                 List.of(
                         temporary.resolve("peers").toString(),
                         FreePorts.pairs(1).get(0)));
@@ -96,7 +100,7 @@ final class DirectoryPeersTest {
     }
 
     @Test
-    void afterACrashOfAllInstancesTheNextNeedNeitherTheFenceNorARecovery() throws Exception {
+    void afterACrashOfAllInstancesTheNextWaitNeitherForTheFenceNorForTheOldSessions() throws Exception {
         List<NodeProcess> killed = List.of(start(), start());
         long token = tokenAmong(killed);
         for (NodeProcess each : killed) {
@@ -106,9 +110,44 @@ final class DirectoryPeersTest {
         List<NodeProcess> next = List.of(start(), start());
 
         assertThat(tokenAmong(next)).isGreaterThan(token);
-        assertThat(next.get(0).output() + next.get(1).output())
-                .contains("all its instances have died")
-                .doesNotContain("recovery");
+    }
+
+    @Test
+    void afterACrashOfAMajorityTheRecoveryLastsUntilAllLivingProcessesHaveReportedTheirLeases() throws Exception {
+        List<NodeProcess> members = new ArrayList<>();
+        while (members.size() < 3) {
+            members.add(start());
+            tokenAmong(members);
+        }
+        NodeProcess holder = members.getFirst();
+        SOON.ignoreExceptions().until(() -> voters() == 3);
+
+        NodeProcess next;
+        // As an instance in another container that is paused, and has no vote.
+        Path ofSilent = temporary.resolve("peers/shop/whatnot-process-1-1-0123456789000001-local.lock");
+        try (FileChannel silent = FileChannel.open(ofSilent, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            silent.lock();
+            members.get(1).kill();
+            members.get(2).kill();
+            SOON.untilAsserted(() -> assertThat(holder.output()).contains("A recovery is under way"));
+            next = start();
+            SOON.until(() -> next.output().contains("connected to"));
+            Thread.sleep(3_000);
+            assertThat(holder.output()).doesNotContain("The recovery has ended");
+        }
+
+        tokenAmong(List.of(holder, next));
+    }
+
+    private long voters() throws IOException {
+        try (Stream<Path> files = Files.list(temporary.resolve("peers/shop/record"))) {
+            Path text = files.filter(file -> file.toString().endsWith(".txt"))
+                    .findAny()
+                    .orElseThrow();
+            return Files.readAllLines(text).stream()
+                    .filter(line -> line.startsWith("voters"))
+                    .count();
+        }
     }
 
     @Test
