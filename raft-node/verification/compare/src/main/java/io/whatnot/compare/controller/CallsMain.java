@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /** Times each call of a controller against its nearest relative, in turns. Prints a table in Markdown. */
 public final class CallsMain {
     private static final int ROUNDS = 5;
+    private static final int WARM_UP_ROUNDS = 60;
     private static final long ROUND_NANOS = 400_000_000;
     private static final int AT_ONCE = 64;
     private static final int BRANCH = 100;
@@ -40,6 +41,10 @@ public final class CallsMain {
             Namespace ns = whatnot.namespace("bench");
             ClusterCounter counter = ns.counter("/a/counter");
             Call put = () -> ns.put("/a/put", VALUE);
+            for (int round = 0; round < WARM_UP_ROUNDS; round++) { // lets Java compile the nodes' code
+                var _ = micros(() -> atOnce(
+                        () -> counter.addAndGetAsync(1).thenCompose(_ -> ns.putAsync("/a/put", VALUE, Put.with()))));
+            }
             IO.println("| call | µs | against | µs |\n|---|--:|---|--:|");
             compare("adding to a counter", counter::incrementAndGet, "a put", put);
             compare(

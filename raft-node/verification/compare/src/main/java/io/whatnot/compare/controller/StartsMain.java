@@ -3,6 +3,7 @@ package io.whatnot.compare.controller;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Times the first lock of processes with {@code Peers.directory} and its defaults, also after crashes. Prints the medians in Markdown. */
 public final class StartsMain {
@@ -21,7 +24,11 @@ public final class StartsMain {
 
     private final Map<String, List<Double>> seconds = new LinkedHashMap<>();
 
-    private StartsMain() {}
+    private final String classPath;
+
+    private StartsMain(String classPath) {
+        this.classPath = classPath;
+    }
 
     /** Prints the seconds from the creation of its client to its first lock. Then it takes a lock for each line of its input. */
     static final class Instance {
@@ -47,9 +54,13 @@ public final class StartsMain {
         }
     }
 
-    /** The argument is an empty folder. */
+    /** The arguments are an empty folder, and the jar whatnot-all. The instances have only that and a logger, as an application would. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        StartsMain main = new StartsMain();
+        StartsMain main = new StartsMain(Stream.concat(
+                        Stream.of(args[1]),
+                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                                .filter(entry -> entry.matches(".*(/slf4j-(api|simple)-|/compare/target/classes).*")))
+                .collect(Collectors.joining(File.pathSeparator)));
         for (int round = 0; round < ROUNDS; round++) {
             main.round(Path.of(args[0], "round" + round));
         }
@@ -85,7 +96,7 @@ public final class StartsMain {
                             ProcessHandle.current().info().command().orElseThrow(),
                             "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
                             "-cp",
-                            System.getProperty("java.class.path"),
+                            classPath,
                             Instance.class.getName(),
                             folder.toString())
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
