@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
  * also put, watch and compare it. A missing element counts 0. Safe for use by many threads.
  *
  * <p>An addition is one request, however many clients add at once, and takes effect at most once. It needs feature level 16, and the rights
- * to read and write. Like a put, it fails with LOCKED under another owner's lock. The methods throw {@link WhatnotException} with
+ * to read and write. Like a put, it replaces the element's ttl with that of its options, and fails with LOCKED under another owner's lock.
+ * The methods throw {@link WhatnotException} with
  * INVALID_ARGUMENT if the element has another value than a number, or if the sum would not fit into a {@code long}.
  */
 public interface ClusterCounter {

@@ -158,7 +158,7 @@ public final class Put {
 
     /**
      * Creates missing parents as temporary ones, which the cluster deletes with their last child. A write to such a parent makes it
-     * permanent, unless it has this option too. Needs feature level 16.
+     * permanent, unless it has this option too and no value. So no value is lost this way. Needs feature level 16.
      */
     public Put temporaryParents() {
         return and(Parents.TEMPORARY);

@@ -37,7 +37,7 @@ public sealed interface ElementCommand extends Command {
         PERMANENT,
         /** Fails with NO_SUCH_ELEMENT. */
         REQUIRED,
-        /** Creates them until their last child is deleted. If the element is such a parent itself, it stays one. */
+        /** Creates them until their last child is deleted. If the element is such a parent itself and gets no value, it stays one. */
         TEMPORARY
     }
 

@@ -240,7 +240,9 @@ final class ReferenceElements {
                 before == null ? 1 : before.version() + 1,
                 before == null ? model.revision() : before.createRevision(),
                 model.revision(),
-                isTemporary && before != null && isTemporary(before) ? Actor.CLUSTER : actor,
+                isTemporary && value.equals(Value.NONE) && before != null && isTemporary(before)
+                        ? Actor.CLUSTER
+                        : actor,
                 put.ttlMillis(),
                 put.ttlMillis() == 0 ? 0 : model.now + put.ttlMillis(),
                 put.ephemeral() ? request.session() : 0);

@@ -42,7 +42,7 @@ record ClusterFolder(Path path) implements Row.Source {
     /** The JDK's messages often have only a path. */
     static String explain(Path directory, IOException failure) {
         return "the directory " + directory + " can't be used (" + failure
-                + "). It must be a directory in which all instances may create and read files";
+                + "). It must be a directory in which all instances may create and read files, and whose folder \"record\" has no foreign files";
     }
 
     <T> T use(Use<T> use) throws IOException {

@@ -3,6 +3,7 @@ package io.whatnot.client.internal.peers;
 import io.whatnot.core.embedded.RestorableStore;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The last line of the text has the identity of the renamed file. A copy has another identity, which shows a restore.
  */
 final class FileRecord implements RestorableStore {
+    private static final String TAG = "[0-9]{18}-[0-9a-f]+";
     private static final String CURRENT = ".current";
     private static final String TEXT = ".txt";
     private static final int ATTEMPTS = 10;
@@ -71,7 +73,7 @@ final class FileRecord implements RestorableStore {
 
     private Reading read(String tag) throws IOException {
         String identity = identityOf(folder.resolve(tag + CURRENT));
-        String content = Files.readString(folder.resolve(tag + TEXT));
+        String content = new String(Files.readAllBytes(folder.resolve(tag + TEXT)), StandardCharsets.UTF_8);
         boolean isIntact = Stamp.in(content).incarnation().equals(identity);
         return new Reading(
                 new Version(Stamp.textOf(content), tag + " " + identity),
@@ -83,7 +85,7 @@ final class FileRecord implements RestorableStore {
     /** There are two if an old copy was restored over the folder. */
     private Optional<String> currentTag() throws IOException {
         return ClusterFolder.namesIn(folder, "*" + CURRENT).stream()
-                .filter(name -> name.matches("[0-9]{18}-[0-9a-f]+\\" + CURRENT))
+                .filter(name -> name.matches(TAG + "\\" + CURRENT))
                 .max(Comparator.naturalOrder())
                 .map(name -> name.replace(CURRENT, ""));
     }
@@ -97,7 +99,7 @@ final class FileRecord implements RestorableStore {
     @Override
     public boolean create(String text) throws IOException {
         return cluster.use(() -> {
-            List<String> leftovers = ClusterFolder.namesIn(folder, "*");
+            List<String> leftovers = disposableNames();
             if (currentTag().isPresent()) {
                 return false;
             }
@@ -130,7 +132,7 @@ final class FileRecord implements RestorableStore {
         String tag = newTag(Long.parseLong(read.tag().split("-", 2)[0]) + 1);
         return cluster.use(() -> {
             // If the rename succeeds, these belong to earlier versions, or to writers who have lost.
-            List<String> outdated = ClusterFolder.namesIn(folder, "*");
+            List<String> outdated = disposableNames();
             try (FileChannel renamed = FileChannel.open(current)) {
                 writeText(folder.resolve(tag + TEXT), text, tagAndIdentity[1]);
                 Files.move(current, folder.resolve(tag + CURRENT), StandardCopyOption.ATOMIC_MOVE);
@@ -143,6 +145,13 @@ final class FileRecord implements RestorableStore {
             written.accept(text);
             return true;
         });
+    }
+
+    /** The files of versions, and what a file manager leaves behind. Other files keep a new record out, but are not lost. */
+    private List<String> disposableNames() throws IOException {
+        return ClusterFolder.namesIn(folder, "*").stream()
+                .filter(name -> name.matches(TAG + "\\.(txt|current)|\\.DS_Store|Thumbs\\.db"))
+                .toList();
     }
 
     private String newTag(long serial) {

@@ -88,7 +88,11 @@ record CacheContents<V>(
 
     @Override
     public Optional<Versioned<V>> versioned(String path) {
-        return Optional.ofNullable(elements.get(path)).map(Cached::parsed);
+        Cached<V> element = elements.get(Objects.requireNonNull(path, "path must not be null"));
+        if (element == null) {
+            var _ = AbsolutePath.parse(path); // throws if it is no path
+        }
+        return Optional.ofNullable(element).map(Cached::parsed);
     }
 
     @Override

@@ -39,11 +39,14 @@ public record Election(
 
     @Override
     public Candidacy run(String value, LeaseTask body) {
-        if (Objects.requireNonNull(value, "value must not be null").length() > VALUE_MAX
-                || value.chars().anyMatch(Character::isISOControl)) {
+        if (Objects.requireNonNull(value, "value must not be null").length() > VALUE_MAX) {
             throw new IllegalArgumentException(
-                    "the value of a candidate has " + value.length() + " characters, and may have at most " + VALUE_MAX
-                            + ", without control characters. Put more into an element, under the leader's lease");
+                    "the value of a candidate has " + value.length() + " characters, but may have at most " + VALUE_MAX
+                            + ". Put more into an element, under the leader's lease");
+        }
+        if (value.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException(
+                    "the value of a candidate has a line break or another control character; remove it");
         }
         String label = value.isEmpty() ? LABEL : BEFORE_VALUE + value;
         return Candidate.start(recipes, namespace, path, label, Objects.requireNonNull(body, "body must not be null"));

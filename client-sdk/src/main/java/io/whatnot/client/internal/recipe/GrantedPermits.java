@@ -8,7 +8,6 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
-import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import java.time.Duration;
@@ -55,6 +54,7 @@ record GrantedPermits(IntPredicate mayHaveLevel, Namespace namespace, String pat
                 children.stream().max(Comparator.comparing(ElementView::modRevision)));
     }
 
+    /** Limiters of release 0.7 have stored their limit there. */
     private void check(ElementView element) {
         if (!element.value().equals(Value.NONE) && !element.value().text().matches("\\d+ in .*")) {
             throw isNone(element);
@@ -91,9 +91,7 @@ record GrantedPermits(IntPredicate mayHaveLevel, Namespace namespace, String pat
             return namespace
                     .transact()
                     .when(Compare.modRevision(path, count.changed))
-                    .then(
-                            Op.put(child, Value.of(Long.toString(sum)), how.ttl(period)),
-                            Op.put(path, Value.of(limit + " in " + ReadableDuration.of(period)), how))
+                    .then(Op.put(child, Value.of(Long.toString(sum)), how.ttl(period)), Op.put(path, Value.NONE, how))
                     .commit()
                     .succeeded();
         } catch (WhatnotException e) {

@@ -170,6 +170,21 @@ final class FileDirectoryTest {
     }
 
     @Test
+    void aForeignFileAmongTheRecordsIsNeverDeleted() throws IOException {
+        RestorableStore record = recordOf(open("10.0.0.1:7400"));
+        Path notes = Files.createDirectories(folder().resolve("record")).resolve("notes.txt");
+        Files.writeString(notes, "mine");
+        assertThatThrownBy(() -> record.create("first")).hasMessageContaining("foreign files");
+        assertThat(notes).hasContent("mine");
+
+        Files.move(notes, notes.resolveSibling(".DS_Store"));
+        assertThat(record.create("first")).isTrue();
+        Files.writeString(notes, "mine");
+        assertThat(record.replace(record.read().orElseThrow(), "second")).isTrue();
+        assertThat(notes).hasContent("mine");
+    }
+
+    @Test
     void aRestoredRecordIsUnprovenAndHidesNoNewerOne() throws IOException {
         RestorableStore record = recordOf(open("10.0.0.1:7400"));
         record.create("old");

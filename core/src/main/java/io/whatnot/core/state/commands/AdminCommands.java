@@ -81,7 +81,10 @@ final class AdminCommands {
             case AdminCommand.ChangeSettings change -> changeSettings(step, change);
             case AdminCommand.SwitchDeadlockBreak change -> AdminCommands.switchDeadlockBreak(step, change);
             case AdminCommand.RaiseLevel raise -> raiseLevel(step, raise);
-            case AdminCommand.EndRecovery _ -> RecoveryCommands.endEarly(step.state);
+            case AdminCommand.EndRecovery _ -> {
+                SessionRules.endRecoveryEarly(step.state);
+                yield new Result.Done(new Revision(step.state.revision));
+            }
             case AdminCommand.RaiseEpoch raise -> raiseEpoch(step.state, raise.epoch());
             case AdminCommand.ChangeMembers change ->
                 new Refused(

@@ -102,8 +102,8 @@ final class ElementCommands {
     private static void makePermanent(Step step, Request request, String namespace, Elements.Placed parent) {
         Element before = parent.element();
         Actor actor = step.state.sessions.require(request.session()).actor();
-        Element element = new Element(
-                before.value(), before.version() + 1, before.createRevision(), step.revision(), actor, 0, 0, 0);
+        Element element =
+                new Element(Value.NONE, before.version() + 1, before.createRevision(), step.revision(), actor, 0, 0, 0);
         step.state.elements.put(namespace, parent.path(), element);
         step.element(namespace, parent.path(), Change.EDITED, Cause.REQUEST, actor, element, before);
     }
@@ -208,6 +208,7 @@ final class ElementCommands {
     private static Element written(
             Step step, Request request, ElementCommand.Put put, Value value, @Nullable Element before, long revision) {
         boolean staysTemporary = put.parents() == ElementCommand.Parents.TEMPORARY
+                && value.equals(Value.NONE)
                 && before != null
                 && before.isTemporaryParent()
                 && !put.path().isRoot();

@@ -62,10 +62,12 @@ final class RecoveryCommands {
                 TtlBounds.settled(step.state, settle.revision()).setIn(step.state);
                 yield new Result.Done(new Revision(step.state.revision));
             }
-            case ClusterCommand.CompleteRecovery complete ->
-                complete.epoch() == step.state.epoch
-                        ? endEarly(step.state)
-                        : new Result.Done(new Revision(step.state.revision));
+            case ClusterCommand.CompleteRecovery complete -> {
+                if (complete.epoch() == step.state.epoch) {
+                    SessionRules.endRecoveryEarly(step.state);
+                }
+                yield new Result.Done(new Revision(step.state.revision));
+            }
             case ClusterCommand.Identify identify -> identify(step.state, identify);
             case ClusterCommand.BeginAccess _, ClusterCommand.ResolveWaits _ -> throw new AssertionError(command);
         };
@@ -133,13 +135,6 @@ final class RecoveryCommands {
         if (access.isOn() && state.level() >= FeatureLevel.TWELFTH) {
             access.date(access.revision() != 0 ? access.revision() : state.revision, true);
         }
-    }
-
-    /** Lets a recovery end with the next millisecond, and with it the sessions that have not reported their leases. */
-    static Result endEarly(State state) {
-        RecoveryRules.shorten(state);
-        SessionRules.keepAlive(state, session -> !RecoveryRules.hasSpoken(state, session.id()));
-        return new Result.Done(new Revision(state.revision));
     }
 
     /** Ends recovery once all lost leases have expired, and grants waiting requests in order of arrival. */

@@ -30,7 +30,7 @@ public final class RecoveryRules {
     }
 
     /** Lets a recovery end with the next millisecond. Sessions that have not spoken then need new deadlines. */
-    public static void shorten(State state) {
+    static void shorten(State state) {
         if (!state.isRecovering()) {
             return;
         }

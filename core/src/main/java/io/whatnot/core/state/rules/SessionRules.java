@@ -33,6 +33,12 @@ public final class SessionRules {
         return full;
     }
 
+    /** Lets a recovery end with the next millisecond, and with it the sessions that have not reported their leases. */
+    public static void endRecoveryEarly(State state) {
+        RecoveryRules.shorten(state);
+        keepAlive(state, session -> !RecoveryRules.hasSpoken(state, session.id()));
+    }
+
     /** Sets a session's deadline to now plus its ttl, and returns the deadline. */
     public static long keepAlive(State state, Session session) {
         long deadline = RecoveryRules.deadlineMillis(state, session);

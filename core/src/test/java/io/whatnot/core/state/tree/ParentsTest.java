@@ -14,6 +14,7 @@ import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a write does about missing parents. */
@@ -65,18 +66,20 @@ class ParentsTest {
     }
 
     @Test
-    void onlyAWriteWithTheSameOptionLeavesAParentTemporary() {
-        ann.send(put("/same/child", 0, false, Parents.TEMPORARY));
-        ann.send(put("/same", 0, false, Parents.TEMPORARY));
-        ann.send(put("/registered/child", 0, false, Parents.TEMPORARY));
-        ann.send(put("/registered", 0, false, Parents.TEMPORARY));
+    void onlyAWriteWithTheSameOptionAndNoValueLeavesAParentTemporary() {
+        for (String parent : List.of("/same", "/valued", "/registered")) {
+            ann.send(put(parent + "/child", 0, false, Parents.TEMPORARY));
+        }
+        ann.send(new ElementCommand.Put(
+                "n", AbsolutePath.parse("/same"), Value.NONE, 0, false, Condition.NONE, 0, Parents.TEMPORARY, false));
+        ann.send(put("/valued", 0, false, Parents.TEMPORARY));
         ann.register("/registered");
 
-        ann.delete("/same/child");
-        ann.delete("/registered/child");
+        List.of("/same", "/valued", "/registered").forEach(parent -> ann.delete(parent + "/child"));
 
         assertThat(ann.get("/same")).isEmpty();
-        assertThat(ann.read("/registered")).isEqualTo("x");
+        assertThat(ann.read("/valued")).isEqualTo("x");
+        assertThat(ann.get("/registered")).isPresent();
     }
 
     @Test

@@ -329,7 +329,9 @@ public final class Controller {
                 .map(entry -> entry.id().endpoint() + " "
                         + (entry.isPresent()
                                 ? hindrance(entry.report(), own)
-                                : "has stopped answering; if it is only paused, it may have the data"));
+                                : deaths.isProven(entry.report().process())
+                                        ? "has crashed"
+                                        : "has stopped answering; if it is only paused, it may have the data"));
         Stream<String> unknown = Stream.ofNullable(listed)
                 .flatMap(Set::stream)
                 .filter(endpoint ->

@@ -82,6 +82,11 @@ public final class Deaths {
         }
     }
 
+    boolean isProven(MemberProcess process) {
+        Holder holder = holders.get(process.processId());
+        return holder != null && holder.isDead;
+    }
+
     /** Only for a leader that serves. */
     void inquire() {
         holders.values().stream()
