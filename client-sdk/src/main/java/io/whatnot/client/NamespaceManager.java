@@ -180,8 +180,11 @@ public interface NamespaceManager extends AutoCloseable {
          */
         Builder onSessionLost(Consumer<LossReason> listener);
 
-        /** Encrypts all connections, and checks the nodes' certificates. Default: no encryption. */
+        /** Encrypts all connections, and checks the nodes' certificates. Default: the secret in the variable {@code WHATNOT_SECRET}, or no encryption if that is not set. */
         Builder tls(Tls tls);
+
+        /** Lets {@link #connect} use plain text, although {@code WHATNOT_SECRET} is set for another cluster. */
+        Builder withoutTls();
 
         /** The client's credentials, if it does not use a certificate; needs {@link #tls}. Default: none. */
         Builder credentials(Credentials credentials);

@@ -77,6 +77,7 @@ public final class NodeMain {
             return;
         }
         if (list.contains("--check")) {
+            config.loopbackWarning().ifPresent(warning -> System.err.println("warning: " + warning));
             System.out.println("the configuration is valid");
             return;
         }

@@ -323,6 +323,7 @@ public final class WhatnotNode implements AutoCloseable {
         OptionalLibraries.require(config, WhatnotNode.class.getClassLoader());
         warnOfTooSmallHeap(config);
         warnOfStrangers(config);
+        config.loopbackWarning().ifPresent(LOG::warn);
     }
 
     private static IOException interrupted(@Nullable IOException failure) {

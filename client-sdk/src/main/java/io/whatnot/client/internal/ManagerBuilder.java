@@ -31,6 +31,7 @@ import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.Relocation;
@@ -72,6 +73,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     private Function<Class<?>, Logger> loggers = LoggerFactory::getLogger;
     private Tracing tracing = Tracing.NONE;
     private @Nullable Tls tls;
+    private boolean isPlainText;
     private @Nullable Credentials credentials;
     private final NodeOptions nodeOptions = new NodeOptions();
     private final ClusterOptions clusterOptions = new ClusterOptions();
@@ -143,6 +145,13 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     @Override
     public NamespaceManager.Builder tls(Tls tls) {
         this.tls = Objects.requireNonNull(tls, "tls must not be null");
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withoutTls() {
+        tls = null;
+        isPlainText = true;
         return this;
     }
 
@@ -239,6 +248,8 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     @Override
     public NamespaceManager connect(String endpoints) {
         requireNoNode("connect(...)");
+        String secret = System.getenv(ClusterSecret.VARIABLE);
+        Tls security = tls != null || secret == null || isPlainText ? tls : Tls.secret(secret);
         List<String> list = Arrays.stream(endpoints.split(",", -1))
                 .map(String::strip)
                 .map(Endpoints::checked)
@@ -246,7 +257,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 .toList();
         ClientOptions options = options(list, onRecovered);
         return start(() -> connect(
-                new NettyChannels(checkedTls(), cluster, false),
+                new NettyChannels(checked(security), cluster, false),
                 UnaryOperator.identity(),
                 options,
                 namespace -> {},
@@ -298,6 +309,10 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     }
 
     private ClientManager withNode() {
+        if (isPlainText) {
+            throw new IllegalStateException(
+                    "withoutTls() is for connect(...), but build() starts a node. Remove it, and use withNodeSetting(\"insecure\", \"true\")");
+        }
         NodeOptions.Plan plan = nodeOptions.plan(cluster, tls, System.getenv());
         if (tls == null) {
             tls = plan.clientTls();
@@ -344,7 +359,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     private ClientManager connect(OwnNode node, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
         CurrentSecret secret = node.secret();
         NettyChannels channels =
-                secret != null ? new NettyChannels(secret) : new NettyChannels(checkedTls(), cluster, node.isElastic());
+                secret != null ? new NettyChannels(secret) : new NettyChannels(checked(tls), cluster, node.isElastic());
         channels.useInsideNode();
         ClientManager manager = connect(
                 channels,
@@ -400,12 +415,12 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 : null;
     }
 
-    private @Nullable Tls checkedTls() {
-        if (credentials != null && tls == null) {
+    private @Nullable Tls checked(@Nullable Tls security) {
+        if (credentials != null && security == null) {
             throw new IllegalArgumentException(
                     "passwords and tokens are sent only over TLS: also call tls(...), or remove credentials(...)");
         }
-        return tls;
+        return security;
     }
 
     @Override

@@ -74,7 +74,8 @@ public final class WhatnotContainer extends GenericContainer<WhatnotContainer> {
         protected void waitUntilReady() {
             long start = System.nanoTime();
             String endpoint = waitStrategyTarget.getHost() + ":" + waitStrategyTarget.getMappedPort(PORT_INSIDE);
-            try (NamespaceManager client = NamespaceManager.connect(endpoint)) {
+            try (NamespaceManager client =
+                    NamespaceManager.builder().withoutTls().connect(endpoint)) {
                 while (client.nodes(ANSWER_MAX).stream()
                         .noneMatch(node -> node.role().equals("leader"))) {
                     if (!waitStrategyTarget.isRunning()) {

@@ -306,6 +306,10 @@ public final class ConfigReader {
             problems.add(values.origin(Setting.JOIN)
                     + ": join is true, but nodes lists only this node; add a member of the cluster to join");
         }
+        if (!join && nodes.size() > NodeConfig.VOTERS_MAX) {
+            problems.add("nodes lists " + nodes.size() + " nodes, which would all vote, but a cluster can have at most "
+                    + NodeConfig.VOTERS_MAX + " voters; list three or five, and add the others as learners");
+        }
         if (join && fresh) {
             problems.add(values.origin(Setting.JOIN)
                     + ": join is true, but --fresh creates a new cluster: a node can't do both;"

@@ -1,8 +1,10 @@
 package io.whatnot.node.config;
 
 import io.whatnot.core.wire.ClusterSecret;
+import io.whatnot.core.wire.Endpoints;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,9 @@ public record NodeConfig(
         boolean fresh,
         boolean join,
         @Nullable Etcd etcd) {
+    /** The most voters that a cluster can have. */
+    public static final int VOTERS_MAX = 9;
+
     /** Copies the list. */
     public NodeConfig {
         nodes = List.copyOf(nodes);
@@ -69,6 +74,19 @@ public record NodeConfig(
                 .filter(member -> member.id().equals(node))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Says if the other nodes can't reach this one, because its own name is a loopback address here. Resolves host names. */
+    public Optional<String> loopbackWarning() {
+        boolean isHidden = listenRaft.equals(self().raft())
+                && Endpoints.isLoopback(listenRaft)
+                && nodes.stream().map(Member::raft).anyMatch(other -> !Endpoints.isLoopback(other));
+        return isHidden
+                ? Optional.of(
+                        "this node's endpoint " + listenRaft + " resolves to the loopback address "
+                                + Endpoints.address(listenRaft).getAddress().getHostAddress()
+                                + ", so other machines can't reach it. Correct the name in /etc/hosts, or set listen.client and listen.raft to 0.0.0.0:PORT")
+                : Optional.empty();
     }
 
     /** Whether this node can be the whole cluster. Other nodes may still join it later. */

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +70,27 @@ final class ConfigReaderTest {
     /** The place of a line behind the good ones, the first being 1. */
     private String at(int line) {
         return file() + ":" + (GOOD.lines().count() + line) + ": ";
+    }
+
+    @Test
+    void moreThanNineFoundersAreRefused() {
+        String more = IntStream.rangeClosed(3, 10)
+                .mapToObj(n ->
+                        "  - {id: n%d, client: \"127.0.0.%d:7400\", raft: \"127.0.0.%d:7401\"}\n".formatted(n, n, n))
+                .collect(Collectors.joining());
+        assertThat(problem(more)).contains("10 nodes", "at most 9 voters");
+    }
+
+    @Test
+    void aNodeThatListensOnLoopbackWhileTheOthersDontNamesTheRemedy() throws ConfigException {
+        String spread = GOOD.replace("127.0.0.1:741", "192.0.2.2:741").replace("127.0.0.1", "localhost");
+        assertThat(read(spread).loopbackWarning())
+                .get()
+                .asString()
+                .contains("localhost:7401", "127.0.0.1", "listen.raft");
+        assertThat(read(GOOD).loopbackWarning()).isEmpty();
+        assertThat(read(spread, "--listen.raft=127.0.0.1:7402").loopbackWarning())
+                .isEmpty();
     }
 
     // ---- what is right

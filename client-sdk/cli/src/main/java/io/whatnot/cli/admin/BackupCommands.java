@@ -50,7 +50,7 @@ public final class BackupCommands {
         @Option(
                 names = "--file",
                 description =
-                        "The file to write. Only you can read it. An existing file is replaced when the backup is complete; a pipe or device is written to. Default: standard output.")
+                        "The file to write. Only you can read it. An existing file is replaced when the backup is complete, but a backup from another cluster or from before a loss of data is kept as FILE.kept-TIME. A pipe or device is written to. Default: standard output.")
         private Optional<Path> file = Optional.empty();
 
         @Override
@@ -58,7 +58,11 @@ public final class BackupCommands {
             Saved saved;
             try (NamespaceManager manager = connection().open();
                     Progress progress = Progress.of("lines written", SystemStream.Output, file.isEmpty())) {
-                saved = OutputFile.PRIVATE.write(file, out -> manager.admin().backupNewest(progress.counting(out)));
+                saved = OutputFile.PRIVATE.write(
+                        file,
+                        out -> manager.admin().backupNewest(progress.counting(out)),
+                        (old, next) -> OldBackups.keepIfNeeded(old, next)
+                                .ifPresent(warning -> err().println("warning: " + warning)));
             }
             saved.staleness().ifPresent(staleness -> err().println("warning: " + staleness));
             err().println("saved: " + inWords(saved.counts()));
@@ -89,6 +93,13 @@ public final class BackupCommands {
             if (!isShownAsJson(restored)) {
                 out().println("restored: " + inWords(restored.counts()));
                 restored.notes().forEach(out()::println);
+            }
+            if (file.isPresent() && Files.isRegularFile(file.get())) {
+                for (Path kept : OldBackups.keptBeside(file.get())) {
+                    err().println(
+                                    "warning: " + kept
+                                            + " is an earlier backup, which may have data that this one lacks. If so, restore it too. Otherwise delete it");
+                }
             }
             return restored.complete() ? 0 : 1;
         }

@@ -31,8 +31,18 @@ public enum OutputFile {
         T writeTo(OutputStream out) throws IOException, InterruptedException;
     }
 
+    /** Runs just before the complete content takes the place of the file, which need not exist. */
+    public interface BeforeReplacing {
+        void accept(Path file, Path content) throws IOException;
+    }
+
     /** Writes to the file or, without one, to standard output. */
     public <T> T write(Optional<Path> name, Content<T> content) throws IOException, InterruptedException {
+        return write(name, content, (_, _) -> {});
+    }
+
+    public <T> T write(Optional<Path> name, Content<T> content, BeforeReplacing last)
+            throws IOException, InterruptedException {
         if (name.isEmpty()) { // System.out would hide that something could not be written
             return content.writeTo(new FileOutputStream(FileDescriptor.out));
         }
@@ -63,6 +73,7 @@ public enum OutputFile {
                 summary = content.writeTo(out);
                 out.getFD().sync();
             }
+            last.accept(file, part);
             if (mustCopy) {
                 try (OutputStream out = Files.newOutputStream(file)) {
                     Files.copy(part, out);

@@ -1,9 +1,12 @@
 package io.whatnot.client.internal.backup;
 
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.internal.base.Errors;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Role;
 import java.io.FilterOutputStream;
@@ -16,7 +19,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Writes a backup for {@link Restore}. The first line has the version of the format and the id, term and epoch of the cluster, and the last
+ * Writes a backup for {@link Restore}. The first line has the version of the format the id, term and epoch of the cluster, and the revision of its first read, and the last
  * the number of lines. Each other is a {@link BackupLine}, or an element as in an {@link Export}.
  */
 public final class Backup {
@@ -56,7 +59,8 @@ public final class Backup {
     public Map<String, Long> write() throws IOException, InterruptedException {
         Result.Settings settings = source.read(new Query.Settings(), Result.Settings.class);
         Origin origin = Origin.of(whatnot.nodes()).including(settings.revision());
-        write(origin.addTo(BackupLine.of("backup", "whatnot").with("version", VERSION)));
+        write(origin.addTo(BackupLine.of("backup", "whatnot").with("version", VERSION))
+                .with("readAt", settings.revision().value()));
         for (Result.SettingView setting : settings.settings()) {
             write(BackupLine.of("setting", setting.name()).with("value", setting.value()));
         }
@@ -70,9 +74,23 @@ public final class Backup {
             write(BackupLine.of("deadlockBreak", namespace.deadlockBreak()));
             writeNamespace(namespace);
         }
+        requireNoLossSince(settings.revision());
         write(BackupLine.of("end", out.count));
         out.flush();
         return counts;
+    }
+
+    /** The reads go on after an outage, and would then find nothing. */
+    private void requireNoLossSince(Revision first) throws InterruptedException {
+        long now = source.read(new Query.Settings(), Result.Settings.class)
+                .revision()
+                .value();
+        if (Revision.epochOf(now) != Revision.epochOf(first.value()) || now < first.value()) {
+            throw Errors.of(
+                    new Result.Refused(
+                            ErrorCode.COMPACTED,
+                            "the cluster may have lost data while the backup was read, so this backup is incomplete. Keep the previous one, and repeat the command"));
+        }
     }
 
     private void writeAccess() throws IOException, InterruptedException {

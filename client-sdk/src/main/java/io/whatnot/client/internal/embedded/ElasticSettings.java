@@ -3,11 +3,13 @@ package io.whatnot.client.internal.embedded;
 import io.whatnot.client.Peers;
 import io.whatnot.client.internal.peers.SelfListedPeers;
 import io.whatnot.client.internal.peers.UnknownAddressException;
+import io.whatnot.core.wire.ClusterSecret;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Adds what an elastic node takes from the environment and the platform. A setting in the code comes first. */
 final class ElasticSettings {
@@ -27,9 +29,8 @@ final class ElasticSettings {
      */
     static Map<String, String> complete(Map<String, String> given, Peers peers, Map<String, String> environment) {
         Map<String, String> settings = new LinkedHashMap<>(given);
-        // An empty secret is passed on, and refused: it is a mistake, and must not turn TLS off.
-        if (environment.containsKey("WHATNOT_SECRET") && !given.containsKey("tls.certificate")) {
-            settings.putIfAbsent(SECRET, variable(environment, "WHATNOT_SECRET"));
+        if (!given.containsKey("tls.certificate")) {
+            secretIn(environment).ifPresent(secret -> settings.putIfAbsent(SECRET, secret));
         }
         String insecure = variable(environment, "WHATNOT_INSECURE");
         if (!insecure.isEmpty() && !given.containsKey(INSECURE)) {
@@ -54,6 +55,13 @@ final class ElasticSettings {
             settings.put(PEER_PORT, Integer.toString(address.peerPort()));
         }
         return settings;
+    }
+
+    /** An empty secret is passed on, and refused: it is a mistake, and must not turn TLS off. */
+    static Optional<String> secretIn(Map<String, String> environment) {
+        return Optional.of(ClusterSecret.VARIABLE)
+                .filter(environment::containsKey)
+                .map(name -> variable(environment, name));
     }
 
     /** Whether the user leaves TLS open, in settings that have their defaults. */

@@ -75,7 +75,7 @@ public final class NodeOptions {
      *
      * @param cluster the cluster's name; empty if the application gave none
      * @param tls the manager's own; if it has a secret, so has the node
-     * @param environment has the defaults of an elastic node
+     * @param environment has the secret, and the defaults of an elastic node
      */
     public Plan plan(String cluster, @Nullable Tls tls, Map<String, String> environment) {
         Map<String, String> all = new LinkedHashMap<>(raft == null ? Map.of() : raft.settings());
@@ -102,6 +102,9 @@ public final class NodeOptions {
         }
         if (!seeds.isEmpty()) {
             all.put("gossip.seeds", seeds.stream().map(Raft::forNodes).collect(Collectors.joining(",")));
+        }
+        if (ElasticSettings.saysNothingOfTls(all)) {
+            ElasticSettings.secretIn(environment).ifPresent(secret -> all.put(ElasticSettings.SECRET, secret));
         }
         return new Plan(all, null, false, seeds, audit);
     }

@@ -7,7 +7,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoField;
 
 /**
- * Spares an API server that is overloaded or failing: after such an answer, this process sends it nothing for a while.
+ * Spares an API server that is overloaded or failing: after such an answer, this process sends no request for that resource for a while.
  *
  * <p>That is an answer with status 429 or 5xx. The pause grows to 12 s at most, unless {@code Retry-After} asks for more; that
  * counts up to 60 s.

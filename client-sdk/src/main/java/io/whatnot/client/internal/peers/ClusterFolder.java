@@ -51,7 +51,7 @@ record ClusterFolder(Path path) implements Row.Source {
         } catch (IOException e) {
             throw new IOException(explain(path, e), e);
         } catch (DirectoryIteratorException e) {
-            throw new IOException(explain(path, e.getCause()), e);
+            throw new IOException(explain(path, Objects.requireNonNull(e.getCause())), e);
         }
     }
 

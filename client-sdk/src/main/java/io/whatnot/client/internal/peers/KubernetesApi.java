@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
@@ -96,7 +97,7 @@ final class KubernetesApi {
     private final String namespace;
     private final InstantSource clock;
     private final Duration timeout;
-    private final ApiPause pause;
+    private final Function<Resource, ApiPause> pauses;
 
     KubernetesApi(
             URI server,
@@ -104,8 +105,8 @@ final class KubernetesApi {
             String namespace,
             InstantSource clock,
             Duration timeout,
-            ApiPause pause) {
-        this.pause = pause;
+            Function<Resource, ApiPause> pauses) {
+        this.pauses = pauses;
         this.server = server;
         this.account = account;
         this.namespace = namespace;
@@ -180,6 +181,7 @@ final class KubernetesApi {
     }
 
     private Answer send(Request request, @Nullable Map<String, ?> object, Predicate<String> wanted) throws IOException {
+        ApiPause pause = pauses.apply(request.resource());
         pause.require();
         Answer answer = exchange(request, object, wanted);
         if (answer.isOverloaded()) {

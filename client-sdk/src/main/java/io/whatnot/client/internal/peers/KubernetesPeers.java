@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The instances are the pods with some labels. {@link PodProcess} has the proofs, and {@link LeaseRecord} the record. */
@@ -40,13 +41,13 @@ public final class KubernetesPeers implements Peers.Kubernetes {
     /** The UID of the own pod when it was first read. */
     private final AtomicReference<String> ownUid = new AtomicReference<>("");
 
-    private final ApiPause pause;
+    /** One for each resource, because Kubernetes refuses lists of pods while it rebuilds their cache, and still serves Leases. */
+    private final Map<KubernetesApi.Resource, ApiPause> pauses = new ConcurrentHashMap<>();
 
     KubernetesPeers(String labels, KubernetesOptions options, Surroundings surroundings) {
         this.selector = LabelSelector.canonical(labels);
         this.options = options;
         this.surroundings = surroundings;
-        this.pause = new ApiPause(surroundings.clock());
         this.account = new ServiceAccount(options.account());
         this.port = options.port();
         this.server = options.apiServer();
@@ -300,7 +301,13 @@ public final class KubernetesPeers implements Peers.Kubernetes {
             throw new SetupException(NOT_IN_A_POD);
         }
         String name = namespace.isPresent() ? namespace.get() : account.namespace();
-        return new KubernetesApi(server.get(), account, name, surroundings.clock(), surroundings.timeout(), pause);
+        return new KubernetesApi(
+                server.get(),
+                account,
+                name,
+                surroundings.clock(),
+                surroundings.timeout(),
+                resource -> pauses.computeIfAbsent(resource, _ -> new ApiPause(surroundings.clock())));
     }
 
     @Override

@@ -66,6 +66,17 @@ final class NodeOptionsTest {
     }
 
     @Test
+    void aNodeWithAFolderTakesTheSecretUnlessTheCodeHasChosen() {
+        Map<String, String> environment = Map.of("WHATNOT_SECRET", "'theirs'");
+        NodeOptions options = new NodeOptions();
+        options.raft(Raft.node("127.0.0.1:7400"));
+        assertThat(options.plan("shop", null, environment).settings()).containsEntry("tls.secret", "theirs");
+
+        options.set("insecure", "true");
+        assertThat(options.plan("shop", null, environment).settings()).doesNotContainKey("tls.secret");
+    }
+
+    @Test
     void theCodeComesBeforeTheVariables() {
         NodeOptions options = with(PEERS);
         options.address("127.0.0.7:7400");

@@ -356,6 +356,10 @@ final class KubernetesPeersTest {
         now.set(time(39));
         assertThatIOException().isThrownBy(peers::endpoints).withMessageContaining("429");
         assertThat(api.requests).hasSize(1);
+        api.answer("POST leases", 201, "{'kind': 'Lease'}");
+        assertThat(peers.recordOf("shop").orElseThrow().create("a"))
+                .as("the Lease is not paused with the pods")
+                .isTrue();
 
         now.set(time(46));
         assertThat(peers.endpoints()).hasSize(1);

@@ -19,6 +19,7 @@ import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.config.NodeConfig;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,6 +99,36 @@ final class BackupCommandsTest {
                                 assertThat(ran.out).contains("elements 4, ", "\nline ", " was left out: /cart/1"));
                 assertThat(lease.isHeld()).isTrue();
             }
+        }
+    }
+
+    @Test
+    void aBackupFromBeforeALossOfDataOrFromAnotherClusterIsKept() throws Exception {
+        try (SmallCluster old = new SmallCluster(folder.resolve("old"), 1);
+                NamespaceManager whatnot = NamespaceManager.connect(old.endpoints())) {
+            run(old, "backup");
+            fill(whatnot);
+            assertThat(run(old, "backup")).isEqualTo(new Ran(DONE, "saved: " + ALL));
+        }
+        String good = Files.readString(file());
+        try (SmallCluster restarted = new SmallCluster(folder.resolve("old"), 1);
+                NamespaceManager whatnot = NamespaceManager.connect(restarted.endpoints())) {
+            assertThat(run(restarted, "backup").out).contains("is kept as", "may have lost data");
+            assertThat(run(restarted, "backup").out).doesNotContain("warning");
+            assertThat(whatnot.namespaces()).isEmpty();
+        }
+        assertThat(kept()).singleElement().satisfies(file -> assertThat(file).hasContent(good));
+
+        try (SmallCluster other = new SmallCluster(folder.resolve("other"), 1)) {
+            assertThat(run(other, "restore").out).contains(kept().getFirst().getFileName() + " is an earlier backup");
+            assertThat(run(other, "backup").out).contains("from another cluster");
+        }
+        assertThat(kept()).hasSize(2);
+    }
+
+    private List<Path> kept() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> file.toString().contains(".kept-")).toList();
         }
     }
 

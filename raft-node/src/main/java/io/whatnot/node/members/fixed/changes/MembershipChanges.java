@@ -7,6 +7,7 @@ import io.whatnot.core.engine.base.ReplicatedLog.MemberChange;
 import io.whatnot.core.engine.base.ReplicatedLog.MemberOutcome;
 import io.whatnot.core.engine.base.ReplicatedLog.MemberOutcome.Kind;
 import io.whatnot.core.wire.Endpoints;
+import io.whatnot.node.config.NodeConfig;
 import io.whatnot.node.raft.base.Threads;
 import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
 import java.util.ArrayList;
@@ -36,7 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class MembershipChanges implements Autopilot.Changes {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);
 
-    static final int VOTERS_MAX = 9;
     static final int LEARNERS_MAX = 16;
 
     private static final long STEP_MILLIS = 60_000;
@@ -139,7 +139,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         UnderWay now;
         synchronized (this) {
             now = underWay;
-            if (now != null && now.change.equals(change) && now.waiting.size() < VOTERS_MAX) {
+            if (now != null && now.change.equals(change) && now.waiting.size() < NodeConfig.VOTERS_MAX) {
                 now.waiting.add(told);
                 return;
             }
@@ -276,10 +276,10 @@ public final class MembershipChanges implements Autopilot.Changes {
         if (!consensus.learners().contains(raft)) {
             throw NotDone.wrong(name + " is not a learner; add it first");
         }
-        if (consensus.voters().size() >= VOTERS_MAX) {
+        if (consensus.voters().size() >= NodeConfig.VOTERS_MAX) {
             throw new NotDone(
                     Kind.TOO_MANY,
-                    "the cluster already has " + VOTERS_MAX + " voters, which is the maximum; " + name
+                    "the cluster already has " + NodeConfig.VOTERS_MAX + " voters, which is the maximum; " + name
                             + " can stay a learner");
         }
         concerned = raft;

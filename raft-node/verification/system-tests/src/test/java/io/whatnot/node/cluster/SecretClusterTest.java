@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes and clients with TLS from one secret. */
 final class SecretClusterTest {
@@ -79,6 +81,40 @@ final class SecretClusterTest {
             assertThat(cluster.node(0).status().getCertificateExpiresMillis()).isEqualTo(SECRET.expiresMillis());
             assertThat(cluster.config(0) + " " + Tls.secret(SECRET.text()))
                     .doesNotContain(SECRET.text().lines().toList().get(2));
+        }
+    }
+
+    /** Connects to the endpoint in its first argument; with a second one, without TLS. */
+    public static void main(String[] arguments) throws InterruptedException {
+        NamespaceManager.Builder builder = NamespaceManager.builder();
+        try (NamespaceManager manager = (arguments.length > 1 ? builder.withoutTls() : builder).connect(arguments[0])) {
+            manager.createNamespace("reached");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void aClientUsesTheSecretInItsEnvironmentUnlessItAsksForPlainText(boolean hasSecret) throws Exception {
+        try (TestCluster cluster = TestCluster.of(folder, 1)) {
+            if (hasSecret) {
+                cluster.secret(SECRET);
+            }
+            cluster.startAll();
+            ProcessBuilder client = new ProcessBuilder(
+                    ProcessHandle.current().info().command().orElseThrow(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    SecretClusterTest.class.getName(),
+                    cluster.endpoints());
+            if (!hasSecret) {
+                client.command().add("plain");
+            }
+            client.environment().put(ClusterSecret.VARIABLE, SECRET.text());
+            Process process = client.redirectErrorStream(true).start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.waitFor()).as(output).isZero();
         }
     }
 
