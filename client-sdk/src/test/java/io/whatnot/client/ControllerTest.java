@@ -177,7 +177,7 @@ final class ControllerTest {
                 .mapToObj(names::get)
                 .collect(Collectors.joining("/", "/", ""));
         SubtreeCache<String> cache = ann.cache("/", Value::text);
-        Map<Contents<String>, Map<String, String>> seen = new IdentityHashMap<>();
+        IdentityHashMap<Contents<String>, Map<String, String>> seen = new IdentityHashMap<>();
         for (int round = 0; round < 300; round++) {
             Value value = random.nextInt(4) == 0 ? Value.NONE : Value.of("" + round);
             cache.await(bob.put(anyPath.get(), value).revision(), Duration.ofMinutes(1));

@@ -107,11 +107,11 @@ final class NodeOptionsTest {
     }
 
     @Test
-    void aNodeWithAFolderIgnoresTheVariables() {
+    void aNodeWithAFolderIgnoresTheOtherVariables() {
         NodeOptions options = new NodeOptions();
         options.raft(Raft.node("127.0.0.1:7400"));
 
-        assertThat(options.plan("", null, Map.of("WHATNOT_INSECURE", "true", "WHATNOT_SECRET", "s"))
+        assertThat(options.plan("", null, Map.of("WHATNOT_INSECURE", "true", "WHATNOT_ADDRESS", "a:1"))
                         .settings())
                 .containsOnlyKeys("node", "nodes");
     }

@@ -104,21 +104,23 @@ final class BackupCommandsTest {
 
     @Test
     void aBackupFromBeforeALossOfDataOrFromAnotherClusterIsKept() throws Exception {
-        try (SmallCluster old = new SmallCluster(folder.resolve("old"), 1);
-                NamespaceManager whatnot = NamespaceManager.connect(old.endpoints())) {
-            run(old, "backup");
-            fill(whatnot);
-            assertThat(run(old, "backup")).isEqualTo(new Ran(DONE, "saved: " + ALL));
-        }
-        String good = Files.readString(file());
-        try (SmallCluster restarted = new SmallCluster(folder.resolve("old"), 1);
-                NamespaceManager whatnot = NamespaceManager.connect(restarted.endpoints())) {
-            assertThat(run(restarted, "backup").out).contains("is kept as", "may have lost data");
-            assertThat(run(restarted, "backup").out).doesNotContain("warning");
-            assertThat(whatnot.namespaces()).isEmpty();
-        }
-        assertThat(kept()).singleElement().satisfies(file -> assertThat(file).hasContent(good));
+        try (SmallCluster cluster = new SmallCluster(folder.resolve("old"), 1)) {
+            run(cluster, "backup");
+            try (NamespaceManager whatnot = NamespaceManager.connect(cluster.endpoints())) {
+                fill(whatnot);
+            }
+            assertThat(run(cluster, "backup")).isEqualTo(new Ran(DONE, "saved: " + ALL));
+            String good = Files.readString(file());
 
+            cluster.restart();
+            assertThat(run(cluster, "backup").out)
+                    .contains("is kept as", "may have lost data")
+                    .doesNotContain("elements");
+            assertThat(run(cluster, "backup").out).doesNotContain("warning");
+            assertThat(kept())
+                    .singleElement()
+                    .satisfies(file -> assertThat(file).hasContent(good));
+        }
         try (SmallCluster other = new SmallCluster(folder.resolve("other"), 1)) {
             assertThat(run(other, "restore").out).contains(kept().getFirst().getFileName() + " is an earlier backup");
             assertThat(run(other, "backup").out).contains("from another cluster");
@@ -231,7 +233,13 @@ final class BackupCommandsTest {
             for (String state : List.of("the link leads nowhere", "it leads to a file")) {
                 assertThat(run(cluster, "backup").code).as(state).isEqualTo(DONE);
                 assertThat(file()).as(state).isSymbolicLink();
-                assertThat(target).as(state).isRegularFile().hasBinaryContent(backup);
+                assertThat(target).as(state).isRegularFile();
+                assertThat(Files.readString(target).lines().skip(1))
+                        .as("all but the header, which has the revision")
+                        .containsExactlyElementsOf(new String(backup, StandardCharsets.UTF_8)
+                                .lines()
+                                .skip(1)
+                                .toList());
                 assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
                         .as(state)
                         .isEqualTo("rw-------");

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Nodes in this JVM, on loopback. */
 final class SmallCluster implements AutoCloseable {
     private final List<NodeConfig.Member> members = new ArrayList<>();
+    private final List<NodeConfig> configs = new ArrayList<>();
     private final List<WhatnotNode> nodes = new ArrayList<>();
 
     SmallCluster(Path folder, int size) throws IOException {
@@ -34,33 +35,45 @@ final class SmallCluster implements AutoCloseable {
         }
         TestResources.started(this);
         for (NodeConfig.Member self : members) {
-            nodes.add(WhatnotNode.start(
-                    new NodeConfig(
-                            "test",
-                            self.id(),
-                            folder.resolve(self.id()),
-                            self.client(),
-                            self.raft(),
-                            null,
-                            members,
-                            tls,
-                            null,
-                            access,
-                            10_000,
-                            false,
-                            Patience.ELECTION_MILLIS,
-                            200,
-                            100_000,
-                            64 << 20,
-                            256 << 20,
-                            false,
-                            10_000,
-                            0,
-                            null,
-                            false,
-                            false,
-                            null),
-                    why -> {}));
+            configs.add(new NodeConfig(
+                    "test",
+                    self.id(),
+                    folder.resolve(self.id()),
+                    self.client(),
+                    self.raft(),
+                    null,
+                    members,
+                    tls,
+                    null,
+                    access,
+                    10_000,
+                    false,
+                    Patience.ELECTION_MILLIS,
+                    200,
+                    100_000,
+                    64 << 20,
+                    256 << 20,
+                    false,
+                    10_000,
+                    0,
+                    null,
+                    false,
+                    false,
+                    null));
+        }
+        start();
+    }
+
+    /** Stops all nodes, which loses the data, and starts them again. */
+    void restart() throws IOException {
+        nodes.forEach(WhatnotNode::close);
+        nodes.clear();
+        start();
+    }
+
+    private void start() throws IOException {
+        for (NodeConfig config : configs) {
+            nodes.add(WhatnotNode.start(config, why -> {}));
         }
         // A new cluster serves at level 1 for a moment, where it has fewer commands and settings.
         await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(25)).until(() -> {
