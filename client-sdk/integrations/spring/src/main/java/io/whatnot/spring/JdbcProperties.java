@@ -18,10 +18,9 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The instances in the application's database or in a directory, and the fence.
+ * The instances in the application's database, and the options that other peers share.
  *
  * @param jdbc Set it to true to let the instances find each other in the application's data source.
- * @param directory A directory in which the instances on one machine find each other, such as .whatnot.
  * @param table With jdbc: the name of the table. Default: whatnot_peers.
  * @param host With jdbc or directory: the address of this machine, such as 127.0.0.1 on a laptop. Default: what the peers find.
  * @param fenceAfter With jdbc, directory or kubernetes: the time of the fence. Default: 20s, and 10s with a directory.
@@ -29,7 +28,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 @ConfigurationProperties("whatnot.peers")
 public record JdbcProperties(
         @DefaultValue("false") boolean jdbc,
-        @Nullable String directory,
         @Nullable String table,
         @Nullable String host,
         @Nullable Duration fenceAfter) {
@@ -39,7 +37,6 @@ public record JdbcProperties(
     /** Drops blanks and quotes around the values. */
     @ConstructorBinding
     public JdbcProperties {
-        directory = ElasticProperties.clean(directory);
         table = ElasticProperties.clean(table);
         host = ElasticProperties.clean(host);
     }
@@ -48,9 +45,11 @@ public record JdbcProperties(
      * Returns the peers that all properties name together; empty if they name none.
      *
      * @param others those of {@link ElasticProperties.PeersProperties}
+     * @param directory that of {@link DirectoryProperties}
      * @param own that of {@link PeersUrlProperties}
      */
-    Optional<Peers> complete(Optional<Peers> others, @Nullable DataSource own, ListableBeanFactory beans) {
+    Optional<Peers> complete(
+            Optional<Peers> others, @Nullable String directory, @Nullable DataSource own, ListableBeanFactory beans) {
         if (directory != null && (jdbc || others.isPresent())) {
             throw new WrongPropertyException(
                     "whatnot.peers.directory is set, and so is whatnot.peers.jdbc, whatnot.peers.kubernetes or whatnot.peers.dns",

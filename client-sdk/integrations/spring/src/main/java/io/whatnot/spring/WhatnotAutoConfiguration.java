@@ -41,6 +41,7 @@ import org.springframework.util.StringUtils;
     WhatnotProperties.class,
     ElasticProperties.class,
     JdbcProperties.class,
+    DirectoryProperties.class,
     RaftProperties.class,
     PeersUrlProperties.class,
     CachedLeasesProperties.class
@@ -57,6 +58,7 @@ public class WhatnotAutoConfiguration {
             WhatnotProperties properties,
             ElasticProperties elastic,
             JdbcProperties jdbc,
+            DirectoryProperties directory,
             RaftProperties raft,
             PeersUrlProperties url,
             ListableBeanFactory beans,
@@ -78,7 +80,8 @@ public class WhatnotAutoConfiguration {
         Optional<Peers> peers = properties.isLocal()
                 ? Optional.empty()
                 : Optional.ofNullable(peersBean.getIfAvailable())
-                        .or(() -> jdbc.complete(elastic.peers().create(), url.dataSource(environment), beans));
+                        .or(() -> jdbc.complete(
+                                elastic.peers().create(), directory.directory(), url.dataSource(environment), beans));
         boolean isFixed = raft.isSet() && !properties.isLocal();
         boolean hasNode = isFixed || peers.isPresent();
         if (hasNode && ElasticProperties.isTrainingRun()) {
