@@ -1,5 +1,6 @@
 package io.whatnot.cli.admin;
 
+import io.whatnot.core.input.Inputs;
 import io.whatnot.core.input.LineReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +37,7 @@ final class OldBackups {
         /** Empty if the file is no backup. */
         static Optional<Header> of(Path file) throws IOException {
             Map<String, String> properties = new HashMap<>();
-            try (InputStream in = Files.newInputStream(file)) {
+            try (InputStream in = Inputs.open(file)) {
                 String line = new LineReader(in, LineReader.VALUE_LINE_BYTES_MAX).nextNonBlank();
                 try (JsonParser json =
                         new JsonFactory().createParser(ObjectReadContext.empty(), Objects.toString(line, ""))) {
