@@ -130,7 +130,7 @@ public interface Namespace {
      * The pool at this path, as a semaphore. A use creates the pool with this size if it is missing, also under another client's lock.
      * An existing pool keeps its size: to change it, call {@code pool(path).create(size)} or {@code resize(size)}, which also make the
      * pool permanent. Otherwise the cluster removes it after 10 to 20 s without a claim, from feature level 16 on. So a semaphore for
-     * each user leaves nothing behind. The first use of each object sends an extra request, and so does a use after a pause.
+     * each user leaves nothing behind. The first use of each object sends an extra request, and so does one use every 5 s.
      */
     ClusterSemaphore semaphore(String path, long size);
 

@@ -223,7 +223,7 @@ public interface NamespaceManager extends AutoCloseable {
          * #cluster}, and {@code whatnot-all}, {@code whatnot-embedded} or {@code whatnot-raft-node}. Call {@link #build} at the end.
          *
          * <p>An instance listens at its {@linkplain #withAddress address} and at the next port. Unless that is a loopback address, or
-         * its peers are {@link Peers#jdbc}, it needs the text that {@code whatnot secret} prints: in the variable {@code WHATNOT_SECRET}, or by {@link Tls#secret(String)}. To do
+         * its peers are {@link Peers#jdbc} or {@link Peers#directory}, it needs the text that {@code whatnot secret} prints: in the variable {@code WHATNOT_SECRET}, or by {@link Tls#secret(String)}. To do
          * without, set the variable {@code WHATNOT_INSECURE} or the {@linkplain #withNodeSetting setting} {@code insecure} to true.
          *
          * <p>The instance leaves the cluster when you close the manager, or when the JVM shuts down, as on SIGTERM. The manager
